@@ -64,8 +64,7 @@ func (e *Executor) clientsOf(t *scenarios.Target) (names []Client) {
 	return names
 }
 
-// deploy restarts the members of a group one after the other. Whether one has joined again nobody is asked: its
-// process is there, and has had the time that it takes.
+// deploy restarts the members of a group one after the other. The pause begins when one has joined again.
 func (e *Executor) deploy(ctx context.Context, i int, f *scenarios.Fault) error {
 	for k, name := range e.clientsOf(&f.Target) {
 		p, err := e.site.Client(name)
@@ -86,7 +85,7 @@ func (e *Executor) deploy(ctx context.Context, i int, f *scenarios.Fault) error 
 			return err
 		}
 		e.note(i, func(a *Applied) { a.Healed = at })
-		if !SleepUntil(ctx, at.Add(e.spec.Groups[f.Target.Group].Startup+f.Pause)) {
+		if !e.await(ctx, func() (bool, error) { return p.Joined() || !p.Running(), nil }) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
 			return nil
 		}
 	}

@@ -66,6 +66,8 @@ type Client struct {
 // A Process is a client process.
 type Process interface {
 	Running() bool
+	// Joined reports whether a member has had an assignment since it started.
+	Joined() bool
 	Kill() (time.Time, error)
 	Pause() (time.Time, error)
 	Resume() (time.Time, error)

@@ -112,9 +112,13 @@ type fakeProcess struct {
 	site *fakeSite
 	name fault.Client
 	dead bool
+	born time.Time
 }
 
 func (p *fakeProcess) Running() bool { return !p.dead }
+
+// Joined takes a member 3 s.
+func (p *fakeProcess) Joined() bool { return time.Since(p.born) >= 3*time.Second }
 
 func (p *fakeProcess) Kill() (time.Time, error) {
 	p.dead = true
@@ -129,7 +133,7 @@ func (p *fakeProcess) Leave() (time.Time, error) {
 }
 
 func (p *fakeProcess) Start() (time.Time, error) {
-	p.dead = false
+	p.dead, p.born = false, time.Now()
 	return p.site.did("start client %s", p)
 }
 
@@ -271,7 +275,7 @@ func TestStories(t *testing.T) {
 			"members are restarted one by one", `  - {at: 1 s, kind: rolling_restart, target: members of readers, duration: 1 s, pause: 5 s}`,
 			[]string{
 				"1s stop client {member 1}", "2s start client {member 1}",
-				"7s stop client {member 2}", "8s start client {member 2}",
+				"10s stop client {member 2}", "11s start client {member 2}",
 			},
 		},
 		{

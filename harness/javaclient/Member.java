@@ -43,7 +43,9 @@ final class Member implements Main.Clients, ConsumerRebalanceListener {
 
 	@Override
 	public void run() {
-		Clock.until(plan.begins(), () -> false);
+		if (plan.since() == 0) {
+			Clock.until(plan.begins(), () -> false);
+		}
 		Map<String, Object> settings = new HashMap<>(plan.clients().get(0));
 		settings.put("interceptor.classes", List.of(Commits.class.getName()));
 		settings.put(SELF, this);
@@ -52,6 +54,9 @@ final class Member implements Main.Clients, ConsumerRebalanceListener {
 		copier = plan.copies() == null ? null : new Copier(plan, journal);
 		try {
 			connect();
+			// A member that starts again makes its client within its startup: loading the classes takes seconds.
+			Clock.until(plan.begins(), () -> false);
+			Main.ready(journal);
 			client.subscribe(plan.reads(), this);
 			while (true) {
 				poll();
@@ -85,7 +90,6 @@ final class Member implements Main.Clients, ConsumerRebalanceListener {
 		while (true) {
 			try {
 				client.partitionsFor(plan.reads().get(0));
-				Main.ready(journal);
 				return;
 			} catch (TimeoutException nobody) {
 				// It is asked again until a broker answers.
@@ -174,6 +178,7 @@ final class Member implements Main.Clients, ConsumerRebalanceListener {
 	public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
 		generation = client.groupMetadata().generationId();
 		owns(Entry.Kind.ASSIGNED, partitions);
+		System.out.println("joined");
 	}
 
 	@Override

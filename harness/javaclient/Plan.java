@@ -11,9 +11,9 @@ import java.util.Map;
  * @param clients  the settings of each client, by Kafka's names: of a producer's instances, or of one member
  * @param topics   the scenario's, by their index
  * @param records  a producer's, as entries of a journal; null for a member
- * @param since    what of them was due before is another life's
+ * @param since    what of them was due before is another life's; 0: the first life
  * @param reads    topics that a member subscribes to
- * @param begins   when a member starts its client
+ * @param begins   when a member joins its group; one that is there from the beginning makes its client then
  * @param commits  who commits: "client", or the application "before" or "after" it processes a poll, or with its "transaction"
  * @param waits    a member that commits before it processes a poll does without one that it cannot commit
  * @param every    how long a producer's transaction lasts, in ns; 0: it has none

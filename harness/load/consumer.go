@@ -82,9 +82,9 @@ func (m *member) awaitPhase(ctx context.Context) {
 // phase is how long after the start of its process a member starts its client. One that was
 // there before takes its time. At the beginning a group's members start apart, by as much as
 // there is between two automatic commits, in the first half of the time before the load:
-// clients count from their start (kgo's consumer_group.go loopCommit, Java's
-// ConsumerCoordinator), so that members that start together commit together for ever, and
-// whatever breaks later finds them all at the same distance from their last commit.
+// kgo counts from its start (consumer_group.go loopCommit) and Java from its join, so that
+// whatever breaks later would else find them at the same distance from their last commit
+// in every repetition.
 func (p *Plan) phase() time.Duration {
 	g := &p.Spec.Groups[p.Index]
 	if p.Life > 0 && g.Autoscaler == nil { // who scales a group has waited for it
@@ -109,7 +109,7 @@ func (m *member) prepare(ctx context.Context) {
 		}
 	}
 	m.note(journal.Entry{Kind: journal.Ready})
-	m.ready()
+	m.tell(readyWord)
 }
 
 // poll takes what the client has and works it off.
@@ -267,6 +267,7 @@ func answered(answer *kmsg.OffsetCommitResponse, index int, asked *kmsg.OffsetCo
 func (m *member) onAssigned(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
 	m.positions.assign(partitions)
 	m.ownership(journal.Assigned, cl, partitions)
+	m.tell(joinedWord)
 }
 
 // onRevoked commits as kgo does by itself where nobody has set a callback: all

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -40,6 +41,8 @@ type Process struct {
 	ready chan struct{} // closed when it can work
 	ended chan struct{} // closed when it has ended
 	err   error         // why it ended; set before ended is closed
+
+	joined atomic.Bool
 
 	mutex    sync.Mutex // guards what follows
 	commands io.WriteCloser
@@ -100,11 +103,13 @@ func Start(ctx context.Context, launch Launch, p Plan) (*Process, error) {
 
 // attend follows the child to its end.
 func (p *Process) attend(out io.Reader, file string) {
-	lines := bufio.NewScanner(out)
+	lines, ready := bufio.NewScanner(out), sync.OnceFunc(func() { close(p.ready) })
 	for lines.Scan() {
-		if lines.Text() == readyWord {
-			close(p.ready)
-			break
+		switch lines.Text() {
+		case readyWord:
+			ready()
+		case joinedWord:
+			p.joined.Store(true)
 		}
 	}
 	_, _ = io.Copy(io.Discard, out) // until the child has ended
@@ -167,6 +172,9 @@ func (p *Process) Works() bool {
 		return false
 	}
 }
+
+// Joined says whether a member has had an assignment, be it an empty one.
+func (p *Process) Joined() bool { return p.joined.Load() }
 
 // Ended says whether the process has ended.
 func (p *Process) Ended() bool {

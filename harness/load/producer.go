@@ -115,7 +115,7 @@ func (r *runner) prepare(ctx context.Context, instances []*instance) {
 		}
 	}
 	r.note(journal.Entry{Kind: journal.Ready})
-	r.ready()
+	r.tell(readyWord)
 }
 
 // connect makes the client learn what a running one knows: its topic, its

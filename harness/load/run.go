@@ -24,8 +24,11 @@ type order struct {
 	Trouble *service.Trouble `json:"trouble,omitempty"` // of an instance of a service; nil: unchanged
 }
 
-// readyWord is the line that a client process writes when it can work.
-const readyWord = "ready"
+// The lines that a client process writes when it can work, and a member whenever it has its assignment.
+const (
+	readyWord  = "ready"
+	joinedWord = "joined"
+)
 
 // errOrphan ends a process whose parent is gone.
 var errOrphan = errors.New("load: whoever gave the commands is gone")
@@ -34,7 +37,7 @@ var errOrphan = errors.New("load: whoever gave the commands is gone")
 type runner struct {
 	plan    Plan
 	journal *journal.Writer
-	ready   func()
+	tell    func(word string)
 	words   io.Writer // for what goes wrong and does not end the process
 
 	leave     chan struct{} // closed when the process shall end in good order
@@ -48,7 +51,7 @@ type runner struct {
 // it has left, or when ctx or commands end before, and then without saying goodbye
 // to anybody. With nil commands only ctx ends it.
 func Run(ctx context.Context, p Plan, commands io.Reader) error {
-	return run(ctx, p, commands, io.Discard, func() {})
+	return run(ctx, p, commands, io.Discard, func(string) {})
 }
 
 // Main is Run for a process of its own: the plan is in a file, a line on out says
@@ -59,18 +62,18 @@ func Main(ctx context.Context, file string, commands io.Reader, out, words io.Wr
 		return err
 	}
 	debug.SetGCPercent(leanGC)
-	return run(ctx, p, commands, words, func() { _, _ = fmt.Fprintln(out, readyWord) }) // nobody listening shows when commands end
+	return run(ctx, p, commands, words, func(word string) { _, _ = fmt.Fprintln(out, word) }) // nobody listening shows when commands end
 }
 
 // leanGC trades a few megabytes for fewer collections: a client process has a
 // small heap, and shares two cores with a cluster.
 const leanGC = 400
 
-func run(ctx context.Context, p Plan, commands io.Reader, words io.Writer, ready func()) error {
+func run(ctx context.Context, p Plan, commands io.Reader, words io.Writer, tell func(word string)) error {
 	if err := p.check(); err != nil {
 		return err
 	}
-	r := &runner{plan: p, ready: ready, words: words, leave: make(chan struct{})}
+	r := &runner{plan: p, tell: tell, words: words, leave: make(chan struct{})}
 	r.slow.Store(math.Float64bits(1))
 	r.trouble.Store(&p.Trouble)
 	ctx, cancel := context.WithCancelCause(ctx)

@@ -125,7 +125,7 @@ func (r *runner) request(ctx context.Context) error {
 	c := &caller{runner: r, spec: q, client: service.NewClient(p.Spec.Services, p.Sockets, p.Index)}
 	defer c.client.Close()
 	r.note(journal.Entry{Kind: journal.Ready})
-	r.ready()
+	r.tell(readyWord)
 	arrivals := workload.NewArrivals(workload.NewCurve(q.Rate, p.Spec.Duration), q.Arrivals, 0, 1, rng.New(p.Seed, "requests/"+q.Name, "arrivals"))
 	calling, stop := context.WithCancel(ctx)
 	var open sync.WaitGroup

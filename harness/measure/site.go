@@ -106,6 +106,12 @@ func (c *client) Running() bool {
 	return c.process != nil && !c.gone
 }
 
+func (c *client) Joined() bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.process != nil && c.process.Joined()
+}
+
 // dismiss notes that its process is to end, and returns that.
 func (c *client) dismiss() *load.Process {
 	c.mutex.Lock()
