@@ -58,13 +58,18 @@ func (w *membership) startMember(now sim.Time, i memberID) {
 
 // firstCommit is how long after its start a member's first automatic commit is
 // due: the interval. A member that is there when the scenario begins was started
-// long before, on its own, so that its commits have any phase by then.
+// long before, so that its commits have any phase by then: its own, or that of the
+// whole group where a rebalance sets it (commitDue).
 func (w *membership) firstCommit(now sim.Time, m *memberState) time.Duration {
 	interval := m.config.Config.AutoCommitInterval
 	if now >= sim.Time(prologue) || interval <= 0 {
 		return interval
 	}
-	phase := rng.New(w.seed, nameOf("member/"+m.config.Name, m.number), "commit phase")
+	number := m.number
+	if m.config.Client == scenarios.Java && m.config.Protocol != scenarios.ConsumerProtocol {
+		number = 0
+	}
+	phase := rng.New(w.seed, nameOf("member/"+m.config.Name, number), "commit phase")
 	return phase.UniformDuration(0, interval)
 }
 
@@ -175,8 +180,8 @@ func (w *membership) onCommitDue(now sim.Time, i memberID, inc int64) {
 		if m.polling {
 			w.autoCommit(now, i)
 		}
-		if m = &w.consumers.members[i]; m.commitAt > now {
-			next = m.commitAt
+		if m = &w.consumers.members[i]; m.commitDue() > now {
+			next = m.commitDue()
 		}
 		next = max(next, now.Add(emptyPoll))
 	} else {

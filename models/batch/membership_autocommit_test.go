@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -87,5 +89,31 @@ func TestAutoCommitsComeOneAfterTheOther(t *testing.T) {
 			}
 			known = now
 		})
+	}
+}
+
+// TestJavaMembersCommitTogether: a rebalance begins everybody's interval anew, so that one who
+// comes later commits with the others, before and after, an empty poll or two apart at most.
+func TestJavaMembersCommitTogether(t *testing.T) {
+	s := act{
+		duration:  "40 s",
+		topics:    "  - {name: events, partitions: 6, replication_factor: 3}\n",
+		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B}\n",
+		consumers: "  - {group: g, topics: [events], members: 3, protocol: eager, processing: {time: 0.1 ms}}\n",
+		faults:    "  - {at: 12 s, kind: consumer_stop, target: member 3 of g, duration: 8.7 s}\n",
+	}.set(t)
+	for i := range few(10) {
+		for _, when := range []sim.Time{at(11 * time.Second), at(39 * time.Second)} {
+			var due []sim.Time
+			s.watch(i, func(w *world, e *sim.Event) {
+				for k := len(due); e.At > when && k < 3; k++ {
+					due = append(due, w.consumers.members[k].commitDue())
+				}
+			})
+			// One may just have committed, and another be about to.
+			if apart := math.Remainder(slices.Max(due).Sub(slices.Min(due)).Seconds(), 5); math.Abs(apart) > 2*emptyPoll.Seconds() {
+				t.Errorf("run %d at %v: the next commits are due at %v", i, when, due)
+			}
+		}
 	}
 }

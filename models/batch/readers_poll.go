@@ -165,11 +165,20 @@ func (w *readers) enterPoll(now sim.Time, i memberID) {
 // an empty one included, kgo's by its own timer (evCommitDue).
 func (w *readers) autoCommit(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
-	if m.config.Commit != scenarios.CommitAfterProcessing || m.config.Client != scenarios.Java || now < m.commitAt {
+	if m.config.Commit != scenarios.CommitAfterProcessing || m.config.Client != scenarios.Java || now < m.commitDue() {
 		return
 	}
 	m.commitAt = now.Add(m.config.Config.AutoCommitInterval)
 	w.commitPositions(now, i, false)
+}
+
+// commitDue is when a Java member's interval is over. Each rebalance begins it anew
+// (ConsumerCoordinator.onJoinComplete), so that the members of a group commit together.
+func (m *memberState) commitDue() sim.Time {
+	if joined := m.machine.Joined(); joined > sim.Time(prologue) {
+		return max(m.commitAt, joined.Add(m.config.Config.AutoCommitInterval))
+	}
+	return m.commitAt
 }
 
 // pollNow hands the application what is buffered, at most max.poll.records, and

@@ -42,6 +42,7 @@ type Member struct {
 	state      MemberState
 	key        MemberKey
 	generation Generation
+	joined     sim.Time // when it last took over the assignment of a generation
 
 	owned []int32 // what it may consume; never changed in place
 
@@ -150,6 +151,9 @@ func (m *Member) Key() MemberKey { return m.key }
 
 // Generation is the one that it is in, or NoGeneration.
 func (m *Member) Generation() Generation { return m.generation }
+
+// Joined is when a rebalance of the classic protocol last ended for the member; 0: never.
+func (m *Member) Joined() sim.Time { return m.joined }
 
 // Owned is the partitions that it may consume, ascending. The slice is not
 // changed later.

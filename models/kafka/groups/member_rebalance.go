@@ -171,7 +171,7 @@ func (m *Member) sendAgain(now sim.Time, out []MemberEffect) []MemberEffect {
 // member's. A cooperative member that must give partitions up does so now and
 // joins again; kgo commits them first, Java has done so before it joined.
 func (m *Member) takeOver(now sim.Time, out []MemberEffect) []MemberEffect {
-	m.synced = false
+	m.synced, m.joined = false, now
 	m.prepare = true
 	m.retries, m.failures = 0, 0
 	mine := m.plan.Owned(m.key)
