@@ -57,9 +57,9 @@ dist: ## build archives for Linux, macOS and Windows with their checksums, in di
 	done
 	@cd '$(DIST)' && { sha256sum *.tar.gz 2>/dev/null || shasum -a 256 *.tar.gz; } > SHA256SUMS && cat SHA256SUMS
 
-# What go test would vet the linter vets.
-check: lint ## lint, and the tests that are quick: no real Kafka, no long searches
-	$(TEST) -short ./...
+# What go test would vet the linter vets. The harness waits for real clients, and is dear to link.
+check: lint ## lint, and the tests that are quick: no harness, no long searches
+	$(TEST) -short ./cmd/... ./models/... ./scenarios/... ./reports/... ./alerts/... ./internal/... ./sim/...
 
 # What takes longest begins first, and one package of real Kafka beside it.
 test: ## run all tests
@@ -75,7 +75,7 @@ fmt: ## format the code
 	$(LINT) fmt ./...
 
 bench: ## benchmark the engine, the batch plane and large runs (BENCH=REGEXP for some)
-	go test -run '^$$' -bench '$(BENCH)' -benchmem ./sim/... ./models/... ./cmd/...
+	go test -run '^$$' -bench '$(BENCH)' -benchmem ./sim/... ./models/... ./reports/advice ./cmd/...
 
 fuzz: ## fuzz each target for FUZZTIME (30s)
 	@grep -rEo --include='*_test.go' '^func Fuzz[A-Za-z0-9_]*' . | sort | \

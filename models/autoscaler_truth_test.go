@@ -16,7 +16,7 @@ func TestScaledDayAgainstTruth(t *testing.T) {
 	if err != nil || len(files) < 2 {
 		t.Fatalf("%d scenarios, %v", len(files), err)
 	}
-	for _, file := range files {
+	for _, file := range files[:effort.Choose(0, 1, len(files))] {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
 			truth, day := bothPlanes(t, file, 6, nil) // members differ little from run to run
 			for _, m := range []judged{

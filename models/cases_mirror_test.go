@@ -50,6 +50,7 @@ func TestCaseMirrorOfLargeRecords(t *testing.T) {
 // TestCaseMirrorOfADeadCluster: the mirror stands still for as long as the other cluster is away, but for what its
 // buffer takes: 32 MiB are 33 s of this load, and 1 MiB is one. What reads the copy has nothing to read, and no lag.
 func TestCaseMirrorOfADeadCluster(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	var stock models.Stock
 	for buffer, least := range map[string]float64{"33554432": 19.3 * 60, "1048576": 19.9 * 60} {

@@ -14,6 +14,7 @@ import (
 // poll hands out: the longest lag is the 10 s, within the second that the 100 records
 // read meanwhile may have been ahead of or behind the others.
 func TestCaseDatabaseSlow(t *testing.T) {
+	effort.Slow(t)
 	for _, records := range []string{"500", "1"} {
 		spec := caseOf(t, "database-slow-for-10s", "replications=2", "consumers.workers.config.max.poll.records="+records)
 		for _, lag := range valuesOf(t, simulate(t, spec, 2), "lag.time") {

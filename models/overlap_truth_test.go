@@ -12,7 +12,7 @@ import (
 func TestOverlapsAgainstTruth(t *testing.T) {
 	effort.Slow(t)
 	const runs = 8
-	for _, name := range []string{"last-leader-dies-alone", "all-disks-lost"} {
+	for _, name := range []string{"last-leader-dies-alone", "all-disks-lost"}[:effort.Choose(0, 1, 2)] {
 		truth, day := bothPlanes(t, filepath.Join("testdata", "overlap", name+".yaml"), runs, nil)
 		for _, metric := range []string{"records.lost.acked", "records.truncated", "leaderless.time", "elections.unclean", "produce.stall"} {
 			v := compareMeans(valuesOfDay(truth, metric), valuesOfDay(day, metric), 0.1)

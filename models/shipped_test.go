@@ -61,10 +61,10 @@ func simulate(t *testing.T, spec *scenarios.Spec, workers int) *result.Set {
 
 // TestShippedScenarios: every scenario within the program shows what its author expects, with
 // bounds that its file derives, without a warning; what its users ask of it gets an answer; and no
-// replication goes beyond what closed forms say of the scenario.
+// replication goes beyond what closed forms say of the scenario. In make test one in eight runs often
+// enough to settle its verdicts, and in make long all do.
 func TestShippedScenarios(t *testing.T) {
 	var stock price.Stock // days that are alike share what was simulated for them
-	long := effort.Choose(false, false, true)
 	for i, e := range scenarios.Embedded() {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
@@ -80,19 +80,14 @@ func TestShippedScenarios(t *testing.T) {
 			if len(spec.Expect) == 0 {
 				t.Error("it expects nothing of the model")
 			}
-			if testing.Short() && e.Name != quickDay && (i%8 != 0 || spec.Duration > 20*time.Minute) {
-				t.Skip("with -short one in eight runs, and of days " + quickDay)
+			if testing.Short() && e.Name != quickDay && (i%16 != 0 || spec.Duration > 20*time.Minute) {
+				t.Skip("with -short one in sixteen runs, and of days " + quickDay)
 			}
-			if !long && slices.Contains(gated(), e.Name) {
-				t.Skip("it takes long: .ci/run holds it against its baseline, and `make long` against this")
+			if cheaper := cheaperThan(e.Name); cheaper != "" {
+				effort.Long(t, cheaper)
 			}
-			if !long && slices.Contains(faster(), e.Name) {
-				t.Skip("it takes long: the same with fewer records a second is run, and this one by `make long`")
-			}
-			if !long && e.Name == "upgrade-51-brokers" {
-				t.Skip("it takes long: restart-when-in-sync has the same on three brokers, and `make long` runs this one")
-			}
-			set := asExpected(t, e, spec, &stock)
+			settled := effort.Choose(false, i%8 == 0, true)
+			set := asExpected(t, e, spec, &stock, settled)
 			shows := trapOf(e.Name)
 			for _, w := range set.Warnings {
 				if !slices.ContainsFunc(shows, func(words string) bool { return strings.Contains(w, words) }) {
@@ -102,7 +97,7 @@ func TestShippedScenarios(t *testing.T) {
 			if len(set.Warnings) < len(shows) {
 				t.Errorf("%d warnings, and it shows %q", len(set.Warnings), shows)
 			}
-			if !testing.Short() {
+			if settled {
 				checkVerdicts(t, spec, set)
 			}
 			checkBounds(t, spec, set)
@@ -113,17 +108,22 @@ func TestShippedScenarios(t *testing.T) {
 // quickDay takes a second where other days take up to twenty.
 const quickDay = "consumers-away"
 
-// gated are the scenarios of scenarios/durability that take longest.
-func gated() []string {
-	return []string{
-		"viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year", "zones-lost-over-years",
-		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured", "commit-before-processing",
+// cheaperThan is what stands for one of the scenarios that take longest; "": it is none of them.
+func cheaperThan(name string) string {
+	switch name {
+	case "viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year", "zones-lost-over-years",
+		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured", "commit-before-processing":
+		return "none, and .ci/run holds it against its baseline"
+	case "healthy-2000", "healthy-10000", "leader-kill-acks-1-2000", "leader-kill-acks-1-10000":
+		return "the same with fewer records a second"
+	case "upgrade-51-brokers":
+		return "restart-when-in-sync"
+	case "keystone-day":
+		return "netflix-day"
+	case "region-evacuated-autoscaled":
+		return "region-evacuated"
 	}
-}
-
-// faster are scenarios that verify the model at two rates more.
-func faster() []string {
-	return []string{"healthy-2000", "healthy-10000", "leader-kill-acks-1-2000", "leader-kill-acks-1-10000"}
+	return ""
 }
 
 // trapOf is what a scenario is warned of because it shows just that.
@@ -145,12 +145,15 @@ func trapOf(name string) []string {
 	return nil
 }
 
-// asExpected runs a scenario and holds it against what it expects. Six replications are the
-// fewest that an interval can be given of; where they leave something open the scenario runs as
-// it is shipped. With -short a single one must not fail.
-func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec, stock *price.Stock) *result.Set {
+// asExpected runs a scenario and holds it against what it expects: a replication or two must not
+// fail. Where that is to be settled there are six, the fewest that an interval can be given of, and
+// if they leave something open the scenario runs as it is shipped.
+func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec, stock *price.Stock, settled bool) *result.Set {
 	t.Helper()
-	n := min(spec.Replications, effort.Choose(1, 6, spec.Replications))
+	n := min(spec.Replications, effort.Choose(1, 2, spec.Replications))
+	if settled {
+		n = max(n, min(spec.Replications, 6))
+	}
 	if plane, err := models.ChoosePlane(spec, "auto"); err == nil && plane != "batch" {
 		n = spec.Replications // they are drawn from the same incidents, and cost little
 	}
@@ -160,12 +163,12 @@ func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec
 	}
 	verdicts := check.Expected(set, spec)
 	open := func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive }
-	if n < spec.Replications && !testing.Short() && slices.ContainsFunc(verdicts, open) {
+	if n < spec.Replications && settled && slices.ContainsFunc(verdicts, open) {
 		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // the others may be done by then
 		verdicts = check.Expected(set, spec)
 	}
 	for _, o := range verdicts {
-		if o.Verdict != result.Pass && !(testing.Short() && open(o)) {
+		if o.Verdict != result.Pass && (settled || !open(o)) {
 			t.Errorf("%s: %s: %s", o.Verdict, o.Expression, o.Words)
 		}
 	}

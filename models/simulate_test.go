@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/internal/large"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -12,6 +13,7 @@ import (
 
 // TestAStopLeavesWhatIsDone: the replications that were added before it, and no others.
 func TestAStopLeavesWhatIsDone(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -38,6 +39,7 @@ func overYears(t *testing.T, text string, overrides ...scenarios.Override) *resu
 // gone at once with a probability of 2.618337705e-5 a year (the chain of how many are away, solved
 // exactly). A topic that nobody reads loses then what it keeps for seven days: 10/s × 604,800 s.
 func TestDisksThatDie(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	const exact, kept = 2.618337705e-5, 6_048_000
 	set := overYears(t, disksDie)

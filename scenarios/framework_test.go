@@ -8,12 +8,15 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
 // Files as applications have them, by framework, and what they mean: in testdata/frameworks, where
 // the last part of each archive is written anew with GOLDEN=update. Then read it against the
 // framework's documentation.
 func TestFilesOfFrameworks(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	tellArchives(t, "frameworks", func(t *testing.T, file txtar.File) string {
 		t.Helper()

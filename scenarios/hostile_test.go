@@ -35,7 +35,7 @@ func stairs(depth int, line string) string {
 // quadratic time or memory, or panic. None of them is a scenario. With -short they
 // are smaller, which still finds what never ends.
 func hostileFiles() map[string]string {
-	mib := effort.Choose(1<<14, 1<<18, 1<<20) - 64
+	mib := effort.Choose(1<<12, 1<<16, 1<<20) - 64
 	long := strings.Repeat("k", 290)
 	nested := ""
 	for i := range 40 {

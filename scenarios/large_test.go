@@ -29,7 +29,7 @@ func large(part string, n int, entry func(i int) string) string {
 	} else {
 		b.WriteString(part + ":\n")
 	}
-	for i := range effort.Choose(n/10, n, n) {
+	for i := range effort.Choose(n/100, n/5, n) {
 		b.WriteString("    - " + entry(i) + "\n")
 	}
 	return b.String()

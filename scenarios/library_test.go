@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
 // TestEveryScenarioAnswersAQuestion: each scenario stands under one of the questions of
@@ -74,6 +76,7 @@ func TestReadmesNameTheirScenarios(t *testing.T) {
 // TestSuggestionsCanBeTried: what the comments of a scenario suggest to try with --set
 // is something that this scenario takes.
 func TestSuggestionsCanBeTried(t *testing.T) {
+	effort.Slow(t)
 	suggestion := regexp.MustCompile(`--set ([^\s"]+"[^"]*"|\S+)`)
 	for _, e := range Embedded() {
 		for line := range strings.Lines(string(e.Source)) {

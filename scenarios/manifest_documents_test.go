@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
 // about fills lists beyond 1 MiB with a thousand topics.
@@ -23,6 +25,7 @@ func topicList(n int) string {
 
 // TestManifestsOfAnySize: a list of more than a scenario may have is read entry by entry, in YAML and in JSON.
 func TestManifestsOfAnySize(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	const n = 1_100
 	type meta struct {

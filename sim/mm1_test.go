@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -80,6 +81,7 @@ func (m *mm1) arrive(q eventSet, now Time) {
 // far longer than the queue's memory (some 360 customers), so the means are
 // nearly independent; their own error is checked against the known one.
 func TestMM1(t *testing.T) {
+	effort.Slow(t)
 	const batches, size = 50, 100_000
 	var e Engine
 	m := newMM1(1, 0.9)

@@ -204,7 +204,7 @@ func TestPagesInABrowser(t *testing.T) {
 		{"compared", 2, []string{"compare", "frozen-leader", "--set-b", "producers.playback.config.acks=all", "--runs", "3"}},
 		{"varied", 2, []string{"compare", path, "--vary", "consumers.search.members=1,2"}},
 		{"measured", 10, []string{"measure", "consumer-crash-eager", "--repetitions", "2"}},
-		{"verified", 20, []string{"verify", "leader-crash-acks-1", "leader-kill-acks-1-2000", "--replications", "40", "--repetitions", "2", "--set", "producers.playback.rate=100/s"}},
+		{"verified", 20, []string{"verify", "leader-kill-acks-1-500", "leader-kill-acks-1-2000", "--replications", "40", "--repetitions", "2", "--set", "producers.playback.rate=100/s"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

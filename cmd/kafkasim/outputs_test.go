@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -70,6 +71,7 @@ func oneRun(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.
 // TestNoOutputReplacesAFile that the command reads, nor another output, however the user spells it.
 // %s stands for the file.
 func TestNoOutputReplacesAFile(t *testing.T) {
+	effort.Slow(t)
 	files := usersFiles(t)
 	link := filepath.Join(t.TempDir(), "link")
 	if err := os.Symlink(must(filepath.Abs(".")), link); err != nil {

@@ -30,6 +30,7 @@ topics:
 
 // TestAPlanReadsALoad that a scenario says, leaves open or lacks, and what it writes runs.
 func TestAPlanReadsALoad(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	file, planned := filepath.Join(dir, "found.yaml"), filepath.Join(dir, "planned.yaml")
@@ -89,6 +90,7 @@ func TestEveryMachineRuns(t *testing.T) {
 
 // TestAPlanEndsInTime, and says what is not proven.
 func TestAPlanEndsInTime(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name       string

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -170,6 +171,7 @@ func readVerification(t *testing.T, text string) *verify.Verification {
 }
 
 func TestVerifyWritesWhatItIsAskedFor(t *testing.T) {
+	effort.Slow(t)
 	got, dir := runVerify(t, fakeProgram(), "--replications", "100", "--repetitions", "2", "--quiet",
 		"--json", "$DIR/v.json", "--plots", "$DIR/plots", "--keep", "$DIR/keep")
 	if got.code != exitDone || got.stderr != "" {
@@ -299,6 +301,7 @@ func TestVerifyPredictsOnEveryDraw(t *testing.T) {
 // TestVerifyPredictsOneAloneWithFewerReplications: it has fewer rows in which a miss could
 // come by chance.
 func TestVerifyPredictsOneAloneWithFewerReplications(t *testing.T) {
+	effort.Slow(t)
 	other := filepath.Join(t.TempDir(), "other.yaml")
 	if err := os.WriteFile(other, []byte(strings.Replace(small, "scenario: small", "scenario: other", 1)), 0o600); err != nil {
 		t.Fatal(err)

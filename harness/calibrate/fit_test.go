@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/resulttest"
@@ -170,9 +171,7 @@ func recovered(t *testing.T, p *Profile, truth scenarios.Hardware) {
 // The simulator's own latencies lead back to the machine that it simulated, from
 // another one with a half or less of each figure.
 func TestMachinesAreRecovered(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a fit simulates the measurement two hundred times; with -short the others fit to imagined ones")
-	}
+	effort.Long(t, "fits to imagined measurements, and TestCalibrateWritesWhatItFound")
 	t.Parallel()
 	truth := another(t)
 	p := fitTo(t, options(t, models.Simulate, 2), measureBy(t, models.Simulate, short(t), truth))

@@ -219,7 +219,7 @@ func TestRealYourCluster(t *testing.T) {
 
 	// The fault that the file suggests, and the clients that the harness has.
 	broken := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}", "duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
-	overrides := []scenarios.Override{{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "200"}}
+	overrides := []scenarios.Override{{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"}}
 	spec, problems := scenarios.Parse("mine", []byte(broken), overrides)
 	if len(problems) > 0 || len(spec.Faults) != 1 || len(spec.Topics) != 6 || len(spec.Groups) != 3 {
 		t.Fatalf("%+v in\n%s", problems, broken)

@@ -19,10 +19,18 @@ func Choose[T any](short, usual, long T) T {
 	}
 }
 
-// Slow leaves a test out of make check: one that takes seconds, however little it searches.
+// Slow leaves a test out of make check: one that takes a second or more, however little it searches.
 func Slow(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("it takes seconds")
+		t.Skip("make test runs it")
+	}
+}
+
+// Long leaves a test to make long: one that takes many seconds, and whose question a cheaper one asks too.
+func Long(t *testing.T, cheaper string) {
+	t.Helper()
+	if !Choose(false, false, true) {
+		t.Skip("make long runs it; make test has " + cheaper)
 	}
 }

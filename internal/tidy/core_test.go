@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
 const module = "github.com/kafkasim/kafkasim"
@@ -28,6 +30,7 @@ func outside() []string {
 }
 
 func TestCoreReachesNothingOutside(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	packages := listDeps(t)
 	for _, p := range listOwn(t) {

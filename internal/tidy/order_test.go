@@ -13,12 +13,15 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
 // TestCoreHasNoAccidentalOrder type-checks every package of the core and
 // refuses what would let the scheduler or the runtime's map order into a
 // result.
 func TestCoreHasNoAccidentalOrder(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	exports := listTypes(t)
 	lookup := func(path string) (io.ReadCloser, error) {

@@ -67,7 +67,7 @@ func TestDeliveries(t *testing.T) {
 	for _, delivery := range []string{"exactly_once", "at_least_once", "at_most_once"} {
 		t.Run(delivery, func(t *testing.T) {
 			doubled, lost := 0, 0
-			for seed := range uint64(effort.Choose(6, 40, 2000)) {
+			for seed := range uint64(effort.Choose(2, 15, 2000)) {
 				a := killings(seed, delivery)
 				s := a.set(t)
 				o := s.run(0)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -84,6 +85,7 @@ func TestFetchersReturnByRetransmission(t *testing.T) {
 // second of back-off, after the heal, and much less in the mean (seen: 2 s after cuts of
 // 48 s, and "socket connection setup timeout ... 10156 ms" in the brokers' logs).
 func TestFetchersReturnByConnecting(t *testing.T) {
+	effort.Slow(t)
 	const cutAt, length = 3 * time.Second, 48 * time.Second
 	s := act{
 		duration:  "70 s",

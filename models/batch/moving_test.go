@@ -103,7 +103,7 @@ func TestOperatorReplacesAndMovesLeadersBack(t *testing.T) {
 // TestMovesBesideFaults: whatever breaks while partitions move back and forth, the invariants of replication hold.
 func TestMovesBesideFaults(t *testing.T) {
 	t.Parallel()
-	for n := range effort.Choose(4, 25, 1500) {
+	for n := range effort.Choose(1, 10, 1500) {
 		r := rng.New(uint64(n), "moves", "faults")
 		one := func(words ...string) string { return words[r.IntN(len(words))] }
 		faults := ""

@@ -12,6 +12,7 @@ import (
 // long as the group hears of them later than the producer. Each client hears when its
 // metadata is five minutes old, which it is at its own time.
 func TestPartitionsAddedDuringARun(t *testing.T) {
+	effort.Slow(t)
 	const rate, share = 50.0, 6.0 / 16
 	for _, c := range []struct{ client, protocol string }{{"java", "eager"}, {"franz-go", "cooperative"}} {
 		s := act{
@@ -22,7 +23,7 @@ func TestPartitionsAddedDuringARun(t *testing.T) {
 			faults:    "  - {at: 60 s, kind: add_partitions, topic: events, partitions: 16}\n",
 		}.set(t)
 		skipped, expected := 0.0, 0.0
-		for i := range effort.Choose(1, 4, 4) {
+		for i := range 4 {
 			var written, heard sim.Time
 			o := s.watch(i, func(w *world, e *sim.Event) {
 				if written == 0 && w.producer[0].spread == 16 {

@@ -76,6 +76,7 @@ func TestSwarm(t *testing.T) {
 
 // TestSwarmWithinBounds runs the swarm's scenarios with one fault each: that costs no more than is said of it.
 func TestSwarmWithinBounds(t *testing.T) {
+	effort.Slow(t)
 	first := swarmFlag[uint64]("swarm.first")
 	for _, f := range runSeeds(first, first+max(5, uint64(6*swarmHours())), swarmOfOne) {
 		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, swarmOfOne(f.seed))
@@ -85,6 +86,7 @@ func TestSwarmWithinBounds(t *testing.T) {
 // TestRetentionDeletesWhatNobodyElseHas: records wait at their producer through a cut, for longer than retention keeps
 // them. The new leader acknowledges and deletes them before the old one, which has others at those offsets, hears of it.
 func TestRetentionDeletesWhatNobodyElseHas(t *testing.T) {
+	effort.Slow(t)
 	const seed = 1006
 	if err := runSwarm(swarmOfOne(seed), false); err != nil {
 		t.Errorf("seed %d: %v", seed, err)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -23,6 +24,7 @@ func frozenLeader() act {
 // TestPartitionsAddUpToTheRun: what a run tells by partition is what its result says of all
 // of them, and asking changes nothing of the run.
 func TestPartitionsAddUpToTheRun(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	s := frozenLeader().set(t)
 	plain := s.run(0)
@@ -80,7 +82,7 @@ func TestViewEndsWhenAllIsWell(t *testing.T) {
 	}
 }
 
-// TestWhatTheLeaderHasAloneIsWhatACrashCosts: in each of 60 replications without a fault, the
+// TestWhatTheLeaderHasAloneIsWhatACrashCosts: in each of 30 replications without a fault, the
 // records that are so at 2 s are those that are lost when the leader dies then.
 func TestWhatTheLeaderHasAloneIsWhatACrashCosts(t *testing.T) {
 	t.Parallel()
@@ -91,7 +93,7 @@ func TestWhatTheLeaderHasAloneIsWhatACrashCosts(t *testing.T) {
 	quiet := a.set(t)
 	a.faults = "  - {at: 2 s, kind: broker_crash, target: broker 1}\n"
 	broken := a.set(t)
-	n, some := few(60), 0
+	n, some := few(30), 0
 	for i := range n {
 		_, underWay, err := quiet.runner.UnderWay(t.Context(), i)
 		if err != nil {

@@ -3,6 +3,7 @@ package flow
 import (
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -53,6 +54,7 @@ func TestARouterCopiesOn(t *testing.T) {
 // TestWhatARouterHeldBackComesLater: its members are away for ten minutes, and then work off
 // what waits as fast as they can. That is what the next cluster gets.
 func TestWhatARouterHeldBackComesLater(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	day := runDay(t, hierarchy, scenarios.Override{Path: "faults", Value: "[{at: 20 min, kind: consumer_crash, target: members of router, duration: 10 min}]"})
 	most := 0.0

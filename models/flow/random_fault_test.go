@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/price"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -13,6 +14,7 @@ import (
 // TestRandomFaultsAreFaults: a day in which brokers and members fail at random is the day in which
 // somebody has written down the same faults.
 func TestRandomFaultsAreFaults(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	spec, problems := scenarios.Parse("day.yaml", []byte(`scenario: unlucky
 duration: 24 h
@@ -53,6 +55,7 @@ faults:
 
 // TestADayLosesNoMoreThanItsIncidentsCan: of each producer, whatever it has for acks, however many copies its topic has.
 func TestADayLosesNoMoreThanItsIncidentsCan(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, fault := range []string{
 		"{at: 4 h, kind: rolling_restart, pause: 1 min}",

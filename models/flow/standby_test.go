@@ -3,6 +3,7 @@ package flow
 import (
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -57,6 +58,7 @@ func TestAStandbyTakesWhatIsNew(t *testing.T) {
 // TestWithoutAStandbyABlackoutIsLost: all but what the clients' buffers keep of the last two
 // minutes.
 func TestWithoutAStandbyABlackoutIsLost(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	spec := runDay(t, blackout, scenarios.Override{Path: "producers.shop.standby.after", Value: "50 min"})
 	lost := valueOf(t, spec, "records.lost.expired") + valueOf(t, spec, "records.lost.buffer")
@@ -65,6 +67,7 @@ func TestWithoutAStandbyABlackoutIsLost(t *testing.T) {
 
 // TestAnEvacuationMovesRates: for half of the hour the west takes what the east got.
 func TestAnEvacuationMovesRates(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	day := runDay(t, twoRegions, scenarios.Override{Path: "faults", Value: "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"})
 	about(t, "what comes to the east", valueOf(t, day, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)

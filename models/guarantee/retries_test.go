@@ -14,10 +14,11 @@ import (
 // TestRetriesInTheTruthModel: where no retry writes a record twice, or changes the order, none does
 // when leaders die, freeze or are cut off; where one may, some does.
 func TestRetriesInTheTruthModel(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	draw := rng.New(1, "guarantee", "retries")
 	twice, late := 0.0, 0.0
-	for i := range effort.Choose(16, 24, 1000) {
+	for i := range effort.Choose(0, 24, 1000) {
 		client := []string{"java", "franz-go"}[draw.IntN(2)]
 		config := []string{"acks: all", "acks: all, enable.idempotence: false", "acks: 1", "acks: 0", "acks: all, enable.idempotence: false, max.in.flight.requests.per.connection: 1"}[draw.IntN(5)]
 		what := []string{

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -62,6 +63,7 @@ func crash(topic int, rate unit.Rate, away time.Duration) Incident {
 // heard nothing for 9 s: 9 − U(0, 2) + U(0, 1.125) s after its death, and some 0.1 s for the
 // metadata. Nobody writes for as long, and a copy is missing until it is back.
 func TestABrokerDies(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	m := NewMarket(parsed(t, quietDay), Options{Incidents: 12, Workers: 2})
 	const away = 10 * time.Minute

@@ -4,12 +4,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // TestSyncedRecordsOutliveTheirMachines: a power cut that hits all copies takes what the kernel had
 // not written yet, of 35 s at most, and not all that was kept for twelve hours.
 func TestSyncedRecordsOutliveTheirMachines(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	const rate = 10
 	m := NewMarket(parsed(t, quietDay), Options{Incidents: 4, Workers: 2})

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -16,6 +17,7 @@ import (
 // TestEachRequestHasOneEnd: whatever services there are and whatever happens to them, requests add up at any time, and all
 // have an end when the trouble is over.
 func TestEachRequestHasOneEnd(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for seed := range uint64(200) {
 		draw := rng.New(seed, "test", "services")

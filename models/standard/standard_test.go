@@ -148,12 +148,10 @@ func TestFaultsThatASetupCannotHave(t *testing.T) {
 // TestEveryShippedScenarioHasCases: what a case sets is valid in every one of them, and what is
 // skipped says what the setup lacks.
 func TestEveryShippedScenarioHasCases(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	reasons := []string{"stand in no racks", "there is no consumer group", "runs as a day", "a case lasts", "has 1 broker", "has one broker"}
-	for i, e := range scenarios.Embedded() {
-		if i%effort.Choose(4, 1, 1) != 0 {
-			continue // each case is parsed anew
-		}
+	for _, e := range scenarios.Embedded() {
 		spec, problems := scenarios.Parse(e.Name, e.Source, nil)
 		if len(problems) > 0 {
 			t.Fatal(e.Name, problems)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -173,6 +174,7 @@ func TestRandomCurves(t *testing.T) {
 }
 
 func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	c := diurnal(5, 1)
 	c.Weekend = 0.8

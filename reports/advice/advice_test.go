@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
@@ -17,34 +18,34 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-func parse(t *testing.T, text string, set ...string) *scenarios.Spec {
-	t.Helper()
+func parse(tb testing.TB, text string, set ...string) *scenarios.Spec {
+	tb.Helper()
 	var changes []scenarios.Override
 	for _, s := range set {
 		change, err := scenarios.ParseOverride(s)
 		if err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 		changes = append(changes, change)
 	}
 	spec, problems := scenarios.Parse("advice.yaml", []byte(text), changes)
 	if len(problems) > 0 {
-		t.Fatalf("the scenario is invalid: %v", problems)
+		tb.Fatalf("the scenario is invalid: %v", problems)
 	}
 	return spec
 }
 
 // judged is the result of a scenario, and who can run it again.
-func judged(t *testing.T, spec *scenarios.Spec) (*result.Set, *advice.Lab) {
-	t.Helper()
-	return judgedBy(t, spec, models.Options{Workers: 2, Stock: new(models.Stock)})
+func judged(tb testing.TB, spec *scenarios.Spec) (*result.Set, *advice.Lab) {
+	tb.Helper()
+	return judgedBy(tb, spec, models.Options{Workers: 2, Stock: new(models.Stock)})
 }
 
-func judgedBy(t *testing.T, spec *scenarios.Spec, options models.Options) (*result.Set, *advice.Lab) {
-	t.Helper()
-	set, err := models.Simulate(t.Context(), spec, options)
+func judgedBy(tb testing.TB, spec *scenarios.Spec, options models.Options) (*result.Set, *advice.Lab) {
+	tb.Helper()
+	set, err := models.Simulate(tb.Context(), spec, options)
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	check.Judge(set, spec)
 	return set, &advice.Lab{
@@ -231,6 +232,9 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if strings.HasPrefix(c.scenario, "scenario: burst") || strings.HasPrefix(c.scenario, "scenario: disk") {
+				effort.Long(t, "the other troubles, which take a second each")
+			}
 			t.Parallel()
 			cause := explained(t, parse(t, c.scenario))
 			if cause == nil {
@@ -279,6 +283,7 @@ func TestSearchTakesLessThanItsDay(t *testing.T) {
 
 // A change that cannot be simulated is no advice, and others are still tried. The end of the context ends it all.
 func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	embedded, _ := scenarios.ByName("controller-is-leader")
 	spec := parse(t, string(embedded.Source), "runs=4")
@@ -303,5 +308,27 @@ func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
 	}
 	if err := lab.Explain(ended, spec, set); !errors.Is(err, context.Canceled) {
 		t.Errorf("the context has ended, and the error is %v", err)
+	}
+}
+
+// BenchmarkSearch times the search for advice beside the runs that it explains.
+func BenchmarkSearch(b *testing.B) {
+	for _, name := range []string{"frozen-leader", "leader-crash-acks-1", "consumer-crash-cooperative", "netflix-day"} {
+		b.Run(name, func(b *testing.B) {
+			embedded, _ := scenarios.ByName(name)
+			spec := parse(b, string(embedded.Source))
+			var runs, search time.Duration
+			for b.Loop() {
+				began := time.Now()
+				set, lab := judged(b, spec)
+				ran := time.Now()
+				if err := lab.Explain(b.Context(), spec, set); err != nil {
+					b.Fatal(err)
+				}
+				runs, search = runs+ran.Sub(began), search+time.Since(ran)
+			}
+			b.ReportMetric(search.Seconds()/float64(b.N), "s/search")
+			b.ReportMetric(search.Seconds()/runs.Seconds(), "search/runs")
+		})
 	}
 }

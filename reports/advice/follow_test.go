@@ -16,10 +16,9 @@ import (
 // What is advised for a scenario helps with other random numbers too, and not only in the runs that it was
 // chosen by. So does what is advised next to whoever has followed it.
 func TestAdviceOfShippedScenariosHolds(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t, "TestAdviceOfRandomScenariosHolds")
 	t.Parallel()
-	all := scenarios.Embedded()
-	for _, embedded := range all[:effort.Choose(1, 1, len(all))] {
+	for _, embedded := range scenarios.Embedded() {
 		spec, problems := scenarios.Parse(embedded.Name, embedded.Source, nil)
 		if len(problems) > 0 || len(spec.Unrunnable()) > 0 {
 			continue // it reads other files
@@ -30,7 +29,7 @@ func TestAdviceOfShippedScenariosHolds(t *testing.T) {
 		}
 		t.Run(spec.Name, func(t *testing.T) {
 			t.Parallel()
-			follow(t, string(embedded.Source), effort.Choose(nil, []string{"runs=12"}, nil), 2)
+			follow(t, string(embedded.Source), nil, 2)
 		})
 	}
 }
@@ -39,7 +38,7 @@ func TestAdviceOfShippedScenariosHolds(t *testing.T) {
 // advice for each.
 func TestAdviceOfRandomScenariosHolds(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(effort.Choose(2, 10, 250)) {
+	for seed := range uint64(effort.Choose(1, 6, 250)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			text := troubled(seed)

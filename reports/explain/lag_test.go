@@ -13,6 +13,7 @@ import (
 
 // Lag has a reason: which group, and what kept it from reading or from being as fast as what came.
 func TestLagHasItsReason(t *testing.T) {
+	effort.Slow(t)
 	for name, want := range map[string]string{
 		"uneven-partitions":      "has 2 of 6 partitions, others have 1",
 		"hot-partition-keyed":    "times as many records as the mean partition, too many for one member",

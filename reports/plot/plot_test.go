@@ -133,6 +133,7 @@ func sound(t *testing.T, f *plot.Figure) (svg string) {
 }
 
 func TestScenarioDrawsWhatCounts(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	var got []string
 	svgs := map[string]string{}

@@ -86,7 +86,7 @@ func load(t *testing.T, s *story.Story) []traced {
 // slices, and asynchronous spans end.
 func TestATraceLoads(t *testing.T) {
 	effort.Slow(t)
-	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "leader-pause-15s", "combined-leader-kill"} {
+	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "combined-leader-kill", "leader-pause-15s"}[:effort.Choose(0, 3, 5)] {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			events := load(t, follow(t, name))
@@ -215,6 +215,7 @@ func checkPairs(t *testing.T, events []traced, first, second string) {
 // TestATraceShowsWhatHappened: a leader's crash is there with all that follows from it,
 // once each, and as many records go through flows as the story has appends.
 func TestATraceShowsWhatHappened(t *testing.T) {
+	effort.Slow(t)
 	s := follow(t, "leader-crash-acks-1")
 	seen := map[string]int{}
 	for _, e := range load(t, s) {

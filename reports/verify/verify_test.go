@@ -91,8 +91,9 @@ func onMachine(spread float64) law {
 // TestRightModelsPass: at most one in 20 right models fails. What fails just so often fails more
 // often than is allowed here in one test of a thousand.
 func TestRightModelsPass(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
-	trials := effort.Choose(8, 25, 400)
+	trials := effort.Choose(0, 25, 400)
 	allowed := 0
 	for (distuv.Binomial{N: float64(trials), P: 0.05}).CDF(float64(allowed)) < 0.999 {
 		allowed++
@@ -118,6 +119,7 @@ func TestRightModelsPass(t *testing.T) {
 // TestWrongModelsFail: a session timeout of 6 s instead of 9 s moves the failover
 // by 3 s, out of everything that was predicted. Each one fails.
 func TestWrongModelsFail(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]trial{
 		"two repetitions":                        {scenarios: 1, wrong: 1, repetitions: 2, draws: 1, predicted: failover(6), measured: failover(9)},
@@ -128,9 +130,9 @@ func TestWrongModelsFail(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			trials := effort.Choose(2, 15, 30)
+			trials := effort.Choose(0, 15, 30)
 			if c.scenarios == 20 {
-				trials = effort.Choose(1, 5, 5)
+				trials = 5
 			}
 			if n := c.passes(t, trials); n > 0 {
 				t.Errorf("%d of %d wrong models passed", n, trials)
@@ -144,7 +146,7 @@ func TestWrongModelsFail(t *testing.T) {
 func TestProfilesWithoutTheirErrorFail(t *testing.T) {
 	t.Parallel()
 	c := trial{scenarios: 1, repetitions: 5, draws: 1, predicted: onMachine(0.3)}
-	trials := effort.Choose(10, 15, 30)
+	trials := effort.Choose(0, 15, 30)
 	if n := c.passes(t, trials); n > trials/2 {
 		t.Errorf("%d of %d passed although the prediction is of another machine", n, trials)
 	}
@@ -179,6 +181,7 @@ func TestWrongScenarioIsNamed(t *testing.T) {
 // verification and not the coverage of everything; six of six fail both; and the words
 // still name what is off.
 func TestPooledJudgesEverythingTogether(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	offInOneRow := func(machine, s *rng.Stream) map[string][]float64 {
 		values := failover(9)(machine, s)
@@ -212,8 +215,9 @@ func TestPooledJudgesEverythingTogether(t *testing.T) {
 // TestPooledAsksForTheCoverageThatItIsTold: machines that differ by 15 % from the
 // one that is predicted miss more than one value in twenty and fewer than one in five.
 func TestPooledAsksForTheCoverageThatItIsTold(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
-	trials := effort.Choose(4, 10, 10)
+	trials := 10
 	strict, loose := 0, 0
 	for n := range trials {
 		c := trial{scenarios: 8, wrong: 8, repetitions: 2, draws: 1, predicted: onMachine(0), measured: onMachine(0.15)}

@@ -98,8 +98,9 @@ func TestMannWhitneyWithTies(t *testing.T) {
 // TestTestsKeepTheirLevel: under the hypothesis p <= α comes up with
 // probability α at most, and hardly less: within four standard errors.
 func TestTestsKeepTheirLevel(t *testing.T) {
+	effort.Slow(t)
 	s := rng.New(1, "tests", "level")
-	samples := float64(effort.Choose(200, 1000, 2000))
+	samples := float64(effort.Choose(0, 1000, 2000))
 	slack := 4 * math.Sqrt(0.05*0.95/samples)
 	for _, c := range []struct {
 		name string

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
@@ -113,6 +114,7 @@ func clientsOfCrews() []string {
 // TestNoPartitionIsLeftAlone: whatever happens to members, many at once and at work on long polls
 // among them, when it is over who lives is in the group, and each partition has one such owner.
 func TestNoPartitionIsLeftAlone(t *testing.T) {
+	effort.Slow(t)
 	for _, kind := range clientsOfCrews() {
 		for seed := range uint64(25) {
 			draws := rng.New(seed, "crew", "test")
