@@ -32,8 +32,8 @@ func TestLagHasItsReason(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if long := []string{"one-hot-partition", "more-members-less-work", "netflix-incident-cured", "burst-at-the-trough"}; slices.Contains(long, name) && effort.Choose(true, true, false) {
-				t.Skip("it takes long")
+			if long := []string{"one-hot-partition", "more-members-less-work", "netflix-incident-cured", "burst-at-the-trough"}; slices.Contains(long, name) {
+				effort.Long(t, "the other scenarios")
 			}
 			shipped, _ := scenarios.ByName(name)
 			spec, problems := scenarios.Parse(name, shipped.Source, []scenarios.Override{{Path: "runs", Value: "1"}})
