@@ -97,21 +97,31 @@ func BenchmarkEvents(b *testing.B) {
 	})
 }
 
-// BenchmarkTransactions is what transactions cost: how many times as long as without them a run of as many records
-// takes, in turns of 100 ms of the scenario.
-func BenchmarkTransactions(b *testing.B) {
+// BenchmarkFeatures is what transactions and the group protocol of KIP-848 cost: how many times as long as without
+// them a run of as many records takes, in turns of 100 ms of the scenario.
+func BenchmarkFeatures(b *testing.B) {
 	const start, turn = 20 * time.Second, 100 * time.Millisecond
-	worlds := [2]*world{warm(b, steady, start), warm(b, strings.Replace(steady, "instances: 4,", "instances: 4, transactions: {every: 100 ms},", 1), start)}
-	var took [2]time.Duration
-	b.ResetTimer()
-	for n := range b.N {
-		for i, w := range worlds {
-			begin := time.Now()
-			w.advance(start + time.Duration(n+1)*turn)
-			took[i] += time.Since(begin)
-		}
+	for _, with := range []struct {
+		name   string
+		change *strings.Replacer
+	}{
+		{"transactions", strings.NewReplacer("instances: 4,", "instances: 4, transactions: {every: 100 ms},")},
+		{"protocol consumer", strings.NewReplacer("protocol: cooperative", "protocol: consumer", "partition.assignment.strategy: cooperative-sticky", "")},
+	} {
+		b.Run(with.name, func(b *testing.B) {
+			worlds := [2]*world{warm(b, steady, start), warm(b, with.change.Replace(steady), start)}
+			var took [2]time.Duration
+			b.ResetTimer()
+			for n := range b.N {
+				for i, w := range worlds {
+					begin := time.Now()
+					w.advance(start + time.Duration(n+1)*turn)
+					took[i] += time.Since(begin)
+				}
+			}
+			b.ReportMetric(float64(took[1])/float64(took[0]), "x-without")
+		})
 	}
-	b.ReportMetric(float64(took[1])/float64(took[0]), "x-without")
 }
 
 // roomy is a steady world with room for the records and batches of n events.
