@@ -3,6 +3,7 @@ package scenarios
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -135,6 +136,7 @@ func (c *Cluster) units(each string, number int) []Target {
 	var units []Target
 	switch each {
 	case "broker", "disk", "machine":
+		units = slices.Grow(units, len(c.Brokers))
 		for b := range c.Brokers {
 			units = append(units, Target{Kind: TargetBroker, Cluster: number, Node: b + 1})
 		}

@@ -3,6 +3,7 @@ package chain
 import (
 	"fmt"
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -19,8 +20,9 @@ import (
 // Source: Nicola, Nakayama, Heidelberger, Goyal, Fast simulation of highly dependable systems
 // with general failure and repair processes, IEEE Transactions on Computers 42 (1993).
 //
-// It tells of each loss, if somebody wants to hear.
-func (s Set) simulateLossRate(runs int, seed uint64, tell func(weight float64, begun []Begun)) Estimate {
+// While the estimate is in doubt it goes on to four times as many runs, up to most. It tells of
+// each loss, if somebody wants to hear.
+func (s Set) simulateLossRate(runs, most int, seed uint64, tell func(weight float64, begun []Begun)) Estimate {
 	c := newCycle(s, seed)
 	if c == nil {
 		return exactly(0)
@@ -28,29 +30,36 @@ func (s Set) simulateLossRate(runs int, seed uint64, tell func(weight float64, b
 	if runs < 1 {
 		panic(fmt.Sprintf("chain: an estimate from %d runs", runs))
 	}
-	quiet, _ := c.waiting()
-	weights, lengths := make([]float64, runs), make([]float64, runs)
-	for i := range runs {
-		weights[i] = math.Inf(-1)
-		if c.run() {
-			weights[i] = c.weight
-			if tell != nil {
-				tell(math.Exp(c.weight), c.history)
+	quiet := c.waiting()
+	var weights, lengths []float64
+	for ; ; runs *= 4 {
+		weights, lengths = slices.Grow(weights, runs-len(weights)), slices.Grow(lengths, runs-len(lengths))
+		for len(weights) < runs {
+			lost := c.run(quiet)
+			logarithm, weight := math.Inf(-1), math.Exp(c.weight)
+			if lost {
+				logarithm = c.weight
+				if tell != nil {
+					tell(weight, c.history)
+				}
 			}
+			weights, lengths = append(weights, logarithm), append(lengths, 1/quiet+float64(weight*c.length))
 		}
-		lengths[i] = 1/quiet + float64(math.Exp(c.weight)*c.length)
+		if e := weigh(weights, lengths); e.Doubt() == "" || runs >= most {
+			return e
+		}
 	}
-	return weigh(weights, lengths)
 }
 
 // A cycle is one simulated run.
 type cycle struct {
-	set    Set
-	takes  []uint64 // by outage, which copies
-	stream *rng.Stream
+	set      Set
+	takes    []uint64 // by outage, which copies
+	possible uint64   // which outages have a rate: outage i is bit i
+	stream   *rng.Stream
 
 	going  []repair // in the order in which the outages began
-	begun  uint64   // which outages are going on: outage i is bit i
+	begun  uint64   // which outages are going on
 	weight float64  // logarithm
 	length float64  // years since the first outage
 
@@ -66,10 +75,10 @@ type repair struct {
 // forced is the least probability with which an outage comes before the next repair is done.
 const forced = 0.5
 
-// run simulates one cycle and reports whether it ends in a loss.
-func (c *cycle) run() (lost bool) {
+// run simulates one cycle, whose first outage comes at the rate quiet, and reports whether it ends in a loss.
+func (c *cycle) run(quiet float64) (lost bool) {
 	c.going, c.history, c.begun, c.weight, c.length = c.going[:0], c.history[:0], 0, 0, 0
-	c.begin()
+	c.begin(quiet)
 	for len(c.going) > 0 {
 		if c.lost() {
 			return true
@@ -78,7 +87,7 @@ func (c *cycle) run() (lost bool) {
 		left := c.going[next].left
 		// Outages come at a constant rate, so that the first of them is before the repair
 		// with probability p, whatever the law of repairs.
-		rate, _ := c.waiting()
+		rate := c.waiting()
 		p := -math.Expm1(-rate * left)
 		q := p
 		if p > 0 {
@@ -87,7 +96,7 @@ func (c *cycle) run() (lost bool) {
 		if c.stream.Float64() < q {
 			c.weight += math.Log(p / q)
 			c.pass(-math.Log1p(-p*c.stream.OpenFloat64()) / rate)
-			c.begin()
+			c.begin(rate)
 			continue
 		}
 		if q > p {
@@ -109,29 +118,23 @@ func (c *cycle) lost() bool {
 	return held == c.set.all()
 }
 
-// mayBegin reports whether an outage may begin now.
-func (c *cycle) mayBegin(i int) bool { return c.begun>>i&1 == 0 && c.set.Outages[i].Rate > 0 }
-
-// waiting is the rate of all outages that may begin now, and how many they are.
-func (c *cycle) waiting() (rate float64, n int) {
-	for i := range c.set.Outages {
-		if c.mayBegin(i) {
-			rate += c.set.Outages[i].Rate
-			n++
-		}
+// waiting is the rate of all outages that may begin now.
+func (c *cycle) waiting() (rate float64) {
+	for may := c.possible &^ c.begun; may != 0; may &= may - 1 {
+		rate += c.set.Outages[bits.TrailingZeros64(may)].Rate
 	}
-	return rate, n
+	return rate
 }
 
-// begin draws which outage begins now, each as often, and how long its repair takes.
-func (c *cycle) begin() {
-	rate, n := c.waiting()
-	i, before := 0, c.stream.IntN(n)
-	for ; before > 0 || !c.mayBegin(i); i++ {
-		if c.mayBegin(i) {
-			before--
-		}
+// begin draws which outage begins now, each as often, and how long its repair takes. All that
+// may begin come at a rate.
+func (c *cycle) begin(rate float64) {
+	may := c.possible &^ c.begun
+	n := bits.OnesCount64(may)
+	for range c.stream.IntN(n) {
+		may &= may - 1
 	}
+	i := bits.TrailingZeros64(may)
 	o := &c.set.Outages[i]
 	c.weight += math.Log(o.Rate / rate * float64(n))
 	c.begun |= 1 << i

@@ -57,7 +57,7 @@ func knownSets() []known {
 // TestSimulatedLosses: twice the width of the interval is some four standard errors.
 func TestSimulatedLosses(t *testing.T) {
 	for _, k := range knownSets() {
-		e := k.set.simulateLossRate(20_000, 1, nil)
+		e := k.set.simulateLossRate(20_000, 0, 1, nil)
 		if width := math.Log(e.Interval.High / e.Value); math.Abs(math.Log(e.Value/k.rate)) > 2*width || width > 0.2 {
 			t.Errorf("%s: %.4g a year, want %.4g; %+v", k.name, e.Value, k.rate, e)
 		}
@@ -78,7 +78,7 @@ func TestIntervalsCover(t *testing.T) {
 	for _, k := range knownSets() {
 		covered, mean := 0, 0.0
 		for seed := range uint64(repeats) {
-			e := k.set.simulateLossRate(runs, seed, nil)
+			e := k.set.simulateLossRate(runs, 0, seed, nil)
 			if e.Interval.Contains(k.rate) {
 				covered++
 			}
@@ -94,7 +94,7 @@ func TestIntervalsCover(t *testing.T) {
 func TestLossRateIsExactWhereItCanBe(t *testing.T) {
 	few := Set{Copies: 3, Outages: each(3, hourly())}
 	lossRate := func(s Set, runs int) Estimate {
-		_, e := Paths(s, runs, 1)
+		_, e := Paths(s, runs, 0, 1)
 		return e
 	}
 	same(t, "three alike", lossRate(few, 1).Value, 8760/3.345018333e8, 5e-10)
@@ -122,7 +122,7 @@ func TestLossRateIsExactWhereItCanBe(t *testing.T) {
 func TestPathsTellWhichWentWhen(t *testing.T) {
 	t.Parallel()
 	s := Set{Copies: 2, Outages: []Outage{{Takes: []int{0}, Rate: 10, Mean: time.Minute}, {Takes: []int{1}, Rate: 1, Mean: 100 * time.Hour}}}
-	paths, rate := Paths(s, 20_000, 1)
+	paths, rate := Paths(s, 20_000, 0, 1)
 	all, last := 0.0, 0.0
 	for _, p := range paths {
 		all += p.Rate
@@ -139,5 +139,18 @@ func TestPathsTellWhichWentWhen(t *testing.T) {
 	// The one that is away for 6,000 times as long meets as many more of the other's failures.
 	if last/all < 0.99 {
 		t.Errorf("the first copy goes last in %.3f of all losses", last/all)
+	}
+}
+
+// TestADoubtfulEstimateGoesOn: it is then that of as many runs at once.
+func TestADoubtfulEstimateGoesOn(t *testing.T) {
+	t.Parallel()
+	s := Set{Copies: 2, Outages: each(2, Outage{Rate: 1, Mean: time.Hour})}
+	enough := s.simulateLossRate(10, 1_000_000, 1, nil)
+	if enough.Doubt() != "" || enough != s.simulateLossRate(enough.Runs, 0, 1, nil) {
+		t.Errorf("from ten runs on: %+v", enough)
+	}
+	if before := s.simulateLossRate(10, enough.Runs/4, 1, nil); before.Runs != enough.Runs/4 || before.Doubt() == "" {
+		t.Errorf("it went on to %d runs after %+v", enough.Runs, before)
 	}
 }

@@ -61,14 +61,15 @@ func weigh(logs, lengths []float64) Estimate {
 	weights := make([]float64, len(logs)) // in units of the largest
 	total, squares, length := 0.0, 0.0, 0.0
 	for i, l := range logs {
-		w := math.Exp(l - top)
-		if !math.IsInf(l, -1) {
-			e.Hits++
+		length += lengths[i]
+		if math.IsInf(l, -1) {
+			continue
 		}
+		w := math.Exp(l - top)
+		e.Hits++
 		weights[i] = w
 		total += w
 		squares += float64(w * w)
-		length += lengths[i]
 	}
 	e.Effective = total * total / squares
 	e.Largest = 1 / total

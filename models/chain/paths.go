@@ -21,18 +21,23 @@ type Begun struct {
 	Lasts  time.Duration
 }
 
-// Paths simulates so many runs, and returns those that ended in a loss, and how many times a year the
-// set is lost: 1 / the mean time to a loss from when all copies are there. Where all laws are
-// exponential and there are few outages that is exact, and the paths share it.
-func Paths(s Set, runs int, seed uint64) ([]Path, Estimate) {
+// Paths simulates so many runs, and up to most where few of them carry the answer. It returns those
+// that ended in a loss, and how many times a year the set is lost: 1 / the mean time to a loss from
+// when all copies are there. Where all laws are exponential and there are few outages that is exact,
+// and the paths share it.
+func Paths(s Set, runs, most int, seed uint64) ([]Path, Estimate) {
 	s.check()
+	rate, known := s.exactLossRate()
+	if known {
+		most = runs
+	}
 	var paths []Path
 	all := 0.0
-	estimate := s.simulateLossRate(runs, seed, func(weight float64, begun []Begun) {
+	estimate := s.simulateLossRate(runs, most, seed, func(weight float64, begun []Begun) {
 		all += weight
 		paths = append(paths, Path{Rate: weight, Begun: slices.Clone(begun)})
 	})
-	if rate, known := s.exactLossRate(); known {
+	if known {
 		estimate = exactly(rate)
 	}
 	for i := range paths {
@@ -49,6 +54,7 @@ func newCycle(s Set, seed uint64) *cycle {
 	for i, o := range s.Outages {
 		if o.Rate > 0 {
 			reach |= c.takes[i]
+			c.possible |= 1 << i
 		}
 	}
 	if reach != s.all() {

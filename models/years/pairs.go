@@ -89,7 +89,8 @@ func (s *Study) meetings(first, n int, rates []float64, all float64) []pair {
 	for _, o := range x.outages {
 		to = max(to, o.From.Add(lasting(o)))
 	}
-	placed := s.setup.placements[x.number]
+	hit := x.hit()
+	placed := slices.DeleteFunc(slices.Clone(s.setup.placements[x.number]), func(replicas []int) bool { return shared(replicas, hit) == 0 })
 	draws := rng.New(s.setup.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
 	each := s.kinds[first].often / float64(len(s.kinds[first].examples)) * float64(to.Sub(from)) * all / trials
 	var found []pair
@@ -123,11 +124,15 @@ func (s *setup) meet(outages []flow.Outage, faults []scenarios.Fault, at sim.Tim
 	}
 	common := false
 	for _, replicas := range placed {
-		before, now := shared(replicas, down), shared(replicas, hit)
-		if before > 0 && now > 0 && before+now == len(replicas) {
+		now := shared(replicas, hit)
+		if now == 0 {
+			continue
+		}
+		before := shared(replicas, down)
+		if before > 0 && before+now == len(replicas) {
 			return false // addWhole's
 		}
-		common = common || before > 0 && now > 0
+		common = common || before > 0
 	}
 	return common
 }

@@ -64,14 +64,20 @@ func (s *setup) placement(number int) [][]int {
 	return sets
 }
 
-// spares says whether each partition kept a copy on a broker that nothing had hit.
-func (s *setup) spares(x *incident) bool {
+// hit is the brokers that were away at some time of an incident.
+func (x *incident) hit() map[int]bool {
 	hit := make(map[int]bool)
 	for i := range x.outages {
 		for _, b := range x.outages[i].Brokers {
 			hit[int(b)] = true
 		}
 	}
+	return hit
+}
+
+// spares says whether each partition kept a copy on a broker that nothing had hit.
+func (s *setup) spares(x *incident) bool {
+	hit := x.hit()
 	for _, replicas := range s.placements[x.number] {
 		if !slices.ContainsFunc(replicas, func(b int) bool { return !hit[b] }) {
 			return false

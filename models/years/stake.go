@@ -15,13 +15,10 @@ type stake struct {
 
 // stakeOf is what is at stake in an incident that was simulated.
 func (s *setup) stakeOf(x *incident) stake {
-	hit := make(map[int]bool)
+	hit := x.hit()
 	first, last := sim.Never, sim.Time(0)
 	for _, o := range x.outages {
 		first, last = min(first, o.From), max(last, o.From)
-		for _, b := range o.Brokers {
-			hit[int(b)] = true
-		}
 	}
 	if len(hit) == 0 {
 		return stake{}

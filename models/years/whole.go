@@ -58,7 +58,7 @@ func (s *Study) addWhole(ctx context.Context) error {
 		if len(sets[0]) < 2 || len(outages) == 0 {
 			continue
 		}
-		paths, rate := s.setup.pathsOf(set)
+		paths, rate := chain.Paths(set, cycles, mostCycles, s.setup.spec.Seed)
 		doubt = cmp.Or(doubt, rate.Doubt())
 		if rate.Value > 0 {
 			rough = max(rough, (rate.Interval.High-rate.Interval.Low)/2/rate.Value)
@@ -66,6 +66,7 @@ func (s *Study) addWhole(ctx context.Context) error {
 		for i := range outages { // each of the other copies is away for a little longer than is known
 			rough = max(rough, float64(len(sets[0])-1)*float64(settles)/float64(outages[i].Mean+settles))
 		}
+		harmful, harmless = slices.Grow(harmful, len(paths)), slices.Grow(harmless, len(paths))
 		for i, p := range paths {
 			p.Rate *= float64(len(sets)) * float64(s.setup.spec.Duration) / float64(chain.Year)
 			w := way{p, sets[i%len(sets)], outages}
@@ -86,16 +87,6 @@ func (s *Study) addWhole(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// pathsOf simulates how a set is lost, until enough runs carry the answer.
-func (s *setup) pathsOf(set chain.Set) ([]chain.Path, chain.Estimate) {
-	for runs := cycles; ; runs *= 4 {
-		paths, rate := chain.Paths(set, runs, s.spec.Seed)
-		if rate.Doubt() == "" || runs >= mostCycles {
-			return paths, rate
-		}
-	}
 }
 
 func (s *Study) addWays(ctx context.Context, k kind, ways []way) error {

@@ -267,7 +267,8 @@ func valueOf(o *Observation) float64 {
 func (d *spread) add(s *stats.Sketch) {
 	p50, p99, low, high, mean := math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN()
 	if s.Count() > 0 {
-		p50, p99 = s.Quantile(0.5)/d.scale, s.Quantile(0.99)/d.scale
+		quantiles := s.Quantiles([]float64{0.5, 0.99})
+		p50, p99 = quantiles[0]/d.scale, quantiles[1]/d.scale
 		low, high, mean = float64(s.Min())/d.scale, float64(s.Max())/d.scale, s.Mean()/d.scale
 	}
 	d.p50, d.p99 = append(d.p50, p50), append(d.p99, p99)

@@ -18,20 +18,14 @@ func (s *Sketch) Compact() *Sketch {
 		c.packed, c.rows = slices.Clone(s.packed), nil
 		return &c
 	}
-	// Two passes: the first measures, so that nothing is allocated twice.
-	var scratch [2 * binary.MaxVarintLen64]byte
-	size, next := 0, 0
-	for b := range s.cells() {
-		size += len(packCell(scratch[:0], b, &next))
-	}
-	packed := make([]byte, 0, size)
-	next = 0
+	var scratch [16 << 10]byte // on the stack, and enough for most: only the copy is allocated
+	packed, next := scratch[:0], 0
 	for b := range s.cells() {
 		packed = packCell(packed, b, &next)
 	}
 	return &Sketch{
 		count: s.count, sumHigh: s.sumHigh, sumLow: s.sumLow, min: s.min, max: s.max,
-		packed: packed,
+		packed: slices.Clip(slices.Clone(packed)),
 	}
 }
 

@@ -210,13 +210,17 @@ type Bucket struct {
 // and the last are cut to the least and the greatest value seen.
 func (s *Sketch) Buckets() iter.Seq[Bucket] {
 	return func(yield func(Bucket) bool) {
-		for b := range s.cells() {
-			low, high := bounds(b.row, b.column)
-			if !yield(Bucket{max(low, s.min), min(high, s.max), b.weight}) {
+		for c := range s.cells() {
+			if !yield(s.bucket(c)) {
 				return
 			}
 		}
 	}
+}
+
+func (s *Sketch) bucket(c cell) Bucket {
+	low, high := bounds(c.row, c.column)
+	return Bucket{max(low, s.min), min(high, s.max), c.weight}
 }
 
 // Quantile returns the q-quantile, q in [0, 1] (else it panics): the least
@@ -230,15 +234,15 @@ func (s *Sketch) Quantile(q float64) float64 { return s.Quantiles([]float64{q})[
 func (s *Sketch) Quantiles(qs []float64) []float64 {
 	n, below := float64(s.Count()), 0.0
 	out := make([]float64, 0, len(qs))
-	for b := range s.Buckets() {
-		weight := float64(b.Weight)
-		for len(out) < len(qs) {
-			target := share(qs[len(out)], n)
-			if below+weight < target {
+	target := 0.0 // at most the weight below the next quantile
+	for c := range s.cells() {
+		weight := float64(c.weight)
+		for len(out) < len(qs) && below+weight >= target {
+			if target = share(qs[len(out)], n); below+weight < target {
 				break
 			}
 			value := float64(s.min)
-			if target > 0 {
+			if b := s.bucket(c); target > 0 {
 				value = float64(b.Low) + float64((target-below)/weight*float64(b.High-b.Low))
 			}
 			out = append(out, value)
