@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -94,9 +94,9 @@ func (s *session) initFile(path string, text []byte) error {
 		return err
 	}
 	if _, problems := scenarios.ParseFiles(path, text, nil, s.filesBeside(path)); len(problems) > 0 {
-		s.say("%s is written; fill in what it marks, then `kafkasim run %s` runs it", path, explain.Quoted(path))
+		s.say("%s is written; fill in what it marks, then `kafkasim run %s` runs it", path, result.Quoted(path))
 		return nil
 	}
-	s.say("%s is written; `kafkasim run %s` runs it", path, explain.Quoted(path))
+	s.say("%s is written; `kafkasim run %s` runs it", path, result.Quoted(path))
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/part"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -109,9 +109,9 @@ func (s *session) runPart(ctx context.Context, spec *scenarios.Spec, name string
 
 // command is what runs the same scenario in the same way.
 func (o *runOptions) command(name string) string {
-	words := []string{"kafkasim run", explain.Quoted(name)}
+	words := []string{"kafkasim run", result.Quoted(name)}
 	for _, change := range o.set {
-		words = append(words, "--set", explain.Quoted(change))
+		words = append(words, "--set", result.Quoted(change))
 	}
 	if o.plane != "auto" {
 		words = append(words, "--plane", o.plane)

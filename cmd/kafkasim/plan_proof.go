@@ -16,7 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -305,7 +304,7 @@ func (part *planPart) cause(c *result.Cause) {
 		words += ": " + cure.Gain
 	}
 	if len(cure.Set) > 0 {
-		words += "; --set " + strings.Join(cure.Set, " --set ") + " plans with it"
+		words += "; " + strings.Join(cure.Flags(), " ") + " plans with it"
 	}
 	part.say("what helps: %s", words)
 }
@@ -332,7 +331,7 @@ func (p *planning) judged(part *planPart, row func(string, func(*proof.Proof) st
 			return "not proven"
 		})
 		if all[i].Verdict == result.Inconclusive {
-			part.say("%s: %s do not settle it; `kafkasim check %s` adds runs until they do", all[i].Expression, result.Counted(p.proofs[0].Set.Replications, "run"), explain.Quoted(p.written))
+			part.say("%s: %s do not settle it; `kafkasim check %s` adds runs until they do", all[i].Expression, result.Counted(p.proofs[0].Set.Replications, "run"), result.Quoted(p.written))
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -86,7 +85,7 @@ func (p *planning) yearPart() planPart {
 		return part
 	}
 	for i := range p.unproven {
-		part.say("%s: not proven; `kafkasim run %s --years 1` proves it, in some minutes", p.unproven[i].Expression, explain.Quoted(p.written))
+		part.say("%s: not proven; `kafkasim run %s --years 1` proves it, in some minutes", p.unproven[i].Expression, result.Quoted(p.written))
 	}
 	if len(p.unproven) > 0 && p.written == notWritten {
 		part.say("--write %s writes the plan as that file", notWritten)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/draft"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
@@ -40,10 +40,10 @@ func (s *session) text(name string) (text, error) {
 	source, err := s.files.read(name, maxSource)
 	if err == nil {
 		if isResult(source) {
-			return text{}, usage(fmt.Errorf("%s is a result, and no scenario; `kafkasim report %s` shows it", name, explain.Quoted(name)))
+			return text{}, usage(fmt.Errorf("%s is a result, and no scenario; `kafkasim report %s` shows it", name, result.Quoted(name)))
 		}
 		if filepath.Ext(name) == ".properties" || draft.IsManifest(source) {
-			return text{}, usage(fmt.Errorf("%s says how a cluster is set up, and is no scenario; `kafkasim init --from %s mine.yaml` writes one", name, explain.Quoted(name)))
+			return text{}, usage(fmt.Errorf("%s says how a cluster is set up, and is no scenario; `kafkasim init --from %s mine.yaml` writes one", name, result.Quoted(name)))
 		}
 		return text{name: name, source: source, read: s.filesBeside(name)}, nil
 	}

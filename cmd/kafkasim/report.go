@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -73,7 +72,7 @@ func (s *session) drawReport(name string, o *reportOptions) error {
 	r, err := s.readReportable(text)
 	switch {
 	case err != nil && isScenario(text):
-		return fmt.Errorf("%s: this is not a result file but a scenario; `kafkasim run %s` runs it", name, explain.Quoted(name))
+		return fmt.Errorf("%s: this is not a result file but a scenario; `kafkasim run %s` runs it", name, result.Quoted(name))
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)
 	}

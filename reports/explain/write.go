@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -74,19 +75,8 @@ func (w *writer) try(set []scenarios.Override) {
 		if i > 0 {
 			first = "           "
 		}
-		w.line(first + "--set " + Quoted(o.String()))
+		w.line(first + "--set " + result.Quoted(o.String()))
 	}
-}
-
-// Quoted is a word of a command line, in quotes where a shell would take it apart.
-func Quoted(word string) string {
-	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./=:,+@%", r)
-	}
-	if strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 // paragraph writes text broken at words: the first line behind first, the others

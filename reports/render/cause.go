@@ -54,7 +54,7 @@ func causeBlocks(set *result.Set) []block {
 		}
 		words += ". Trade-off: " + cure.Price + "."
 		if len(cure.Set) > 0 {
-			words += " Try: --set " + strings.Join(cure.Set, " --set ")
+			words += " Try: " + strings.Join(cure.Flags(), " ")
 		}
 		cures = append(cures, paragraph(words))
 	}

@@ -377,8 +377,8 @@ func causeInWords(set *result.Set) []statement {
 			setting += ": " + cure.Gain
 		}
 		all = append(all, statement{"Fix", setting, good}, statement{lead: "Trade-off", words: cure.Price})
-		for _, set := range cure.Set {
-			all = append(all, statement{lead: "Try", words: "--set " + set})
+		for _, flag := range cure.Flags() {
+			all = append(all, statement{lead: "Try", words: flag})
 		}
 	}
 	return all

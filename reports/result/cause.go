@@ -49,6 +49,26 @@ type Cure struct {
 	Machines bool     `json:"machines,omitempty"` // it takes further machines, or copies of the data
 }
 
+// Flags are its --set flags, as a shell takes them.
+func (c *Cure) Flags() []string {
+	flags := make([]string, len(c.Set))
+	for i, set := range c.Set {
+		flags[i] = "--set " + Quoted(set)
+	}
+	return flags
+}
+
+// Quoted is a word of a command line, in quotes where a shell would take it apart.
+func Quoted(word string) string {
+	plain := func(r rune) bool {
+		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./=:,+@%", r)
+	}
+	if strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
 // SameKeys reports whether two cures change the same of a scenario.
 func (c Cure) SameKeys(other Cure) bool {
 	return slices.EqualFunc(c.Set, other.Set, func(a, b string) bool {
