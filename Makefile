@@ -15,7 +15,11 @@ LINT := GOGC=400 go tool -modfile=.tools/lint/go.mod golangci-lint
 # seconds is dead to its controller. Packages that run it wait for each other and leave the
 # processors idle, so that two more run at a time than there are processors. Four times the memory
 # saves tests and linker an eighth of the processors; the linters vet the code.
-TEST := GOGC=400 nice go test -vet=off -p $$(($$(getconf _NPROCESSORS_ONLN) + 2))
+CORES := $(shell getconf _NPROCESSORS_ONLN)
+TEST := GOGC=400 nice go test -vet=off -p $$(($(CORES) + 2))
+# Packages side by side keep the processors busy; with a thread for each processor too they get in
+# each other's way. The scripts of cmd/kafkasim run on all of them nonetheless.
+SIDE_BY_SIDE := GOMAXPROCS=$$((($(CORES) + 1) / 2)) $(TEST)
 
 # What `make dist` builds for, and where its archives go.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
@@ -59,11 +63,11 @@ dist: ## build archives for Linux, macOS and Windows with their checksums, in di
 
 # What go test would vet the linter vets. The harness waits for real clients, and is dear to link.
 check: lint ## lint, and the tests that are quick: no harness, no long searches
-	$(TEST) -short ./cmd/... ./models/... ./scenarios/... ./reports/... ./alerts/... ./internal/... ./sim/...
+	$(SIDE_BY_SIDE) -short ./cmd/... ./models/... ./scenarios/... ./reports/... ./alerts/... ./internal/... ./sim/...
 
 # What takes longest begins first, and one package of real Kafka beside it.
 test: ## run all tests
-	$(TEST) -timeout 40m ./harness/measure ./models ./cmd/kafkasim ./models/batch ./...
+	$(SIDE_BY_SIDE) -timeout 40m ./harness/measure ./models ./cmd/kafkasim ./models/batch ./...
 
 long: ## run all tests, and search as long as they can (more than an hour)
 	KAFKASIM_LONG=1 $(TEST) -timeout 4h ./...

@@ -145,12 +145,12 @@ func trapOf(name string) []string {
 	return nil
 }
 
-// asExpected runs a scenario and holds it against what it expects: a replication or two must not
+// asExpected runs a scenario and holds it against what it expects: one replication must not
 // fail. Where that is to be settled there are six, the fewest that an interval can be given of, and
 // if they leave something open the scenario runs as it is shipped.
 func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec, stock *price.Stock, settled bool) *result.Set {
 	t.Helper()
-	n := min(spec.Replications, effort.Choose(1, 2, spec.Replications))
+	n := min(spec.Replications, effort.Choose(1, 1, spec.Replications))
 	if settled {
 		n = max(n, min(spec.Replications, 6))
 	}

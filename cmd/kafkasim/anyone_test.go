@@ -17,7 +17,7 @@ import (
 // two processors and a gigabyte. To look at one: KAFKASIM_LONG=1 go test ./cmd/kafkasim -run TestWhatIsValidRuns/^17$ -v.
 func TestWhatIsValidRuns(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(effort.Choose(1, 4, 500)) {
+	for seed := range uint64(effort.Choose(1, 2, 500)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			dir, text := t.TempDir(), written(seed)

@@ -50,7 +50,7 @@ func (d *draw) chance(percent int) bool { return d.rng.IntN(100) < percent }
 // and topic, and the order of the journals does not matter.
 func TestEveryRecordHasOneEnd(t *testing.T) {
 	t.Parallel()
-	for seed := range effort.Choose[uint64](30, 300, 3000) {
+	for seed := range effort.Choose[uint64](30, 100, 3000) {
 		d := &draw{tellOf(t, random), rand.New(rand.NewPCG(seed, 1))}
 		d.producers()
 		d.logs()

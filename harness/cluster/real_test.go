@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/image/imagetest"
+	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
 // realKafka is an engine and an image to run Kafka from, for one test at a time on
@@ -75,6 +76,7 @@ func TestRealCluster(t *testing.T) {
 
 // TestRealCombinedMode runs the smallest cluster, without eligible leader replicas.
 func TestRealCombinedMode(t *testing.T) {
+	effort.Long(t, "TestRealInterrupt, on the same cluster")
 	c := running(t, `{brokers: 1, controllers: 0, features: {eligible_leader_replicas: false}}`, realKafka(t))
 	s := &site{T: t, c: c}
 	n := s.node(1)

@@ -20,6 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/login"
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
 	"github.com/kafkasim/kafkasim/harness/measure"
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -216,8 +217,18 @@ func TestRealYourCluster(t *testing.T) {
 		}
 	}
 	s.kafkasim("run", path, "--runs", "2", "--quiet")
+	t.Run("a leader is killed", func(t *testing.T) {
+		effort.Long(t, "TestRealStory, and .ci/run verifies a prediction")
+		broken := *s
+		broken.T = t
+		broken.doesAsPredicted(text, measure.Options{Engine: e, Image: found})
+	})
+}
 
-	// The fault that the file suggests, and the clients that the harness has.
+// doesAsPredicted gives the cluster the fault that its file suggests, with the clients that the harness has.
+func (s *shop) doesAsPredicted(text []byte, o measure.Options) {
+	t := s.T
+	t.Helper()
 	broken := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}", "duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
 	overrides := []scenarios.Override{{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"}}
 	spec, problems := scenarios.Parse("mine", []byte(broken), overrides)
@@ -229,12 +240,12 @@ func TestRealYourCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.release()
-	for again := uint64(1); ; again++ {
-		missed := s.breaks(spec, predicted, measure.Options{Engine: e, Image: found, Seed: again})
+	for o.Seed = 1; ; o.Seed++ {
+		missed := s.breaks(spec, predicted, o)
 		if missed == "" {
 			return
 		}
-		if t.Log(missed); again == 3 { // a machine that is busy with something else delays brokers too
+		if t.Log(missed); o.Seed == 3 { // a machine that is busy with something else delays brokers too
 			t.Fatal("three times the cluster did something else than its scenario")
 		}
 	}

@@ -23,7 +23,7 @@ import (
 func TestTheCommandIsForEachSystem(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	for _, system := range []string{"darwin", "windows"} {
+	for _, system := range []string{"windows", "darwin"}[:effort.Choose(1, 1, 2)] { // what Linux alone has, Windows lacks too
 		t.Run(system, func(t *testing.T) {
 			t.Parallel()
 			known := typed{"unsafe": types.Unsafe}

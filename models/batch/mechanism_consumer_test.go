@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
@@ -36,7 +37,7 @@ func TestOnlyWhatMovesStandsStill(t *testing.T) {
 		{"franz-go", "consumer_crash", "70 s", 39.9, 50.2, 1200},
 	} {
 		s := nextProtocol(t, c.client, "", c.duration, c.fault)
-		for i := range few(10) {
+		for i := range effort.Choose(1, 4, 10) {
 			stood := map[flatID]bool{}
 			o := s.watch(i, func(w *world, e *sim.Event) {
 				for flat, since := range w.consumers.groups[0].stoppedAt {
