@@ -12,7 +12,7 @@ KAFKA_VERSION ?= 4.3.1
 LINT := GOGC=400 go tool -modfile=.tools/lint/go.mod golangci-lint
 
 # Real Kafka's heartbeats come before simulations: a broker that gets no processor for three
-# seconds is dead to its controller. Packages that run it wait for each other and leave the
+# seconds is dead to its controller. Tests of the harness wait for clients and leave the
 # processors idle, so that two more run at a time than there are processors. Four times the memory
 # saves tests and linker an eighth of the processors; the linters vet the code.
 CORES := $(shell getconf _NPROCESSORS_ONLN)
@@ -28,7 +28,7 @@ DIST ?= dist
 # No rule of make's own is tried on each source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build dist check test long lint fmt bench fuzz golden kafka-image verify accuracy
+.PHONY: help run build dist check test real long lint fmt bench fuzz golden kafka-image verify accuracy
 
 help: ## print this help
 	@echo 'usage: make TARGET'
@@ -65,9 +65,12 @@ dist: ## build archives for Linux, macOS and Windows with their checksums, in di
 check: lint ## lint, and the tests that are quick: no harness, no long searches
 	$(SIDE_BY_SIDE) -short ./cmd/... ./models/... ./scenarios/... ./reports/... ./alerts/... ./internal/... ./sim/...
 
-# What takes longest begins first, and one package of real Kafka beside it.
-test: ## run all tests
-	$(SIDE_BY_SIDE) -timeout 40m ./harness/measure ./models ./cmd/kafkasim ./models/batch ./...
+# What takes longest begins first.
+test: ## run all tests but those of make real
+	$(SIDE_BY_SIDE) -timeout 40m -skip '^TestReal' ./models ./cmd/kafkasim ./models/batch ./...
+
+real: ## run the tests on real Kafka and Prometheus (needs make kafka-image)
+	KAFKASIM_REQUIRE_KAFKA=1 go test -vet=off -timeout 40m -run '^TestReal' ./harness/...
 
 long: ## run all tests, and search as long as they can (more than an hour)
 	KAFKASIM_LONG=1 $(TEST) -timeout 4h ./...

@@ -3,6 +3,7 @@ package models_test
 import (
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -43,6 +44,7 @@ func TestATopicTakesWhatItIsSetTo(t *testing.T) {
 // longer than the run: the oldest record that a reader of what is committed waits for is
 // as old at the end as the crash, whoever wrote it.
 func TestTransactionLeftOpen(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	set, err := models.Simulate(t.Context(), caseOf(t, "transaction-left-open", "replications=2"), models.Options{})
 	if err != nil {

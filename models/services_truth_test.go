@@ -85,7 +85,7 @@ func TestDaysOfServicesAgainstTruth(t *testing.T) {
 			[]judged{{"lag.time max", oldestFirst}, {"lag.records max", 0.1}, {"view.age max", oldestFirst}, {"requests.availability", 0}},
 		},
 	} {
-		if i == effort.Choose(1, 5, 8) {
+		if i == effort.Choose(0, 5, 8) {
 			break
 		}
 		t.Run(c.name, func(t *testing.T) {

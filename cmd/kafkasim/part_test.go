@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result/part"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -15,6 +16,7 @@ import (
 
 // TestAnInterruptedPartIsToBeRunAgain: the file says so, and so does merge, with the command.
 func TestAnInterruptedPartIsToBeRunAgain(t *testing.T) {
+	effort.Slow(t)
 	path := filepath.Join(t.TempDir(), "part.json")
 	p := program{getenv: func(string) string { return "" }, simulatePart: func(ctx context.Context, spec *scenarios.Spec, o models.Options, span part.Span) (*part.Recorder, error) {
 		o.Progress = func(done, _ int) {

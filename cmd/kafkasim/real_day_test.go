@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestRealDayInABrowser shows the page to a browser, on a desktop and on a telephone.
-func TestRealDayInABrowser(t *testing.T) {
+// TestARealDayInABrowser shows the page to a browser, on a desktop and on a telephone.
+func TestARealDayInABrowser(t *testing.T) {
 	chromium := browser(t)
 	dir := t.TempDir()
 	scenario, measured, page := filepath.Join(dir, "run.yaml"), filepath.Join(dir, "measured.csv"), filepath.Join(dir, "real-day.html")

@@ -218,7 +218,7 @@ func TestRealYourCluster(t *testing.T) {
 	}
 	s.kafkasim("run", path, "--runs", "2", "--quiet")
 	t.Run("a leader is killed", func(t *testing.T) {
-		effort.Long(t, "TestRealStory, and .ci/run verifies a prediction")
+		effort.Long(t, "none, and .ci/run verifies a prediction on real Kafka")
 		broken := *s
 		broken.T = t
 		broken.doesAsPredicted(text, measure.Options{Engine: e, Image: found})

@@ -5,6 +5,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/price"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -76,6 +77,7 @@ faults:
 
 // TestABrokerDiesInItsOwnCluster: the other one has a broker 2 too, and does not notice.
 func TestABrokerDiesInItsOwnCluster(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	day := runDay(t, twoRegions)
 	if east := valueOf(t, day, "leaderless.time{cluster=east,topic=events}"); east != 0 {

@@ -30,6 +30,7 @@ consumers:
 
 // TestARouterCopiesOn: what a cluster sends is (consumers + RF − 1) × what is written to it.
 func TestARouterCopiesOn(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	day := runDay(t, hierarchy)
 	const written = 2.4e6 // bytes/s

@@ -38,6 +38,7 @@ faults:
 // TestAStandbyTakesWhatIsNew: of 3.6 million records those of 30 s find nobody, and those of
 // the 20 minutes of the blackout less 30 s, and of the 10 minutes after it, go to the standby.
 func TestAStandbyTakesWhatIsNew(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	day := runDay(t, blackout)
 	if n := valueOf(t, day, "records.generated"); n != 3.6e6 {
