@@ -13,10 +13,10 @@ LINT := GOGC=400 go tool -modfile=.tools/lint/go.mod golangci-lint
 
 # Real Kafka's heartbeats come before simulations: a broker that gets no processor for three
 # seconds is dead to its controller. Tests of the harness wait for clients and leave the
-# processors idle, so that two more run at a time than there are processors. Four times the memory
+# processors idle, so that one more runs at a time than there are processors. Four times the memory
 # saves tests and linker an eighth of the processors; the linters vet the code.
 CORES := $(shell getconf _NPROCESSORS_ONLN)
-TEST := GOGC=400 nice go test -vet=off -p $$(($(CORES) + 2))
+TEST := GOGC=400 nice go test -vet=off -p $$(($(CORES) + 1))
 # Packages side by side keep the processors busy; with a thread for each processor too they get in
 # each other's way. The scripts of cmd/kafkasim run on all of them nonetheless.
 SIDE_BY_SIDE := GOMAXPROCS=$$((($(CORES) + 1) / 2)) $(TEST)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/scrape"
@@ -159,6 +160,7 @@ func promtoolTest(t *testing.T, e *evaluation) []byte {
 
 // TestWhatRulesSeeOfAnIncident works out by hand when each rule's condition becomes true. It fires up to a scrape later.
 func TestWhatRulesSeeOfAnIncident(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	cases := []struct {
 		rule     string

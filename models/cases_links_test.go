@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -32,6 +33,7 @@ func TestCasesOfSilentLeaders(t *testing.T) {
 // TestADayOfASilentLeader: readers are as far behind when its clients have given up waiting. What
 // has come meanwhile they have done in 1.5 s, of which a day must see the beginning.
 func TestADayOfASilentLeader(t *testing.T) {
+	effort.Slow(t)
 	for _, plane := range []string{"batch", "flow"} {
 		set, err := models.Simulate(t.Context(), caseOf(t, "leader-frozen-65s-java", "consumers.r.processing.time=1 ms", "replications=6"), models.Options{Plane: plane})
 		if err != nil {

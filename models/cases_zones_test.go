@@ -3,6 +3,7 @@ package models_test
 import (
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -12,6 +13,7 @@ import (
 // A.8); then a request may still have its whole request.timeout.ms of 5 s before it, and its
 // client a second to find the new leader. Without a quorum it would be the 40 s of the loss.
 func TestALostZoneLeavesAQuorum(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, name := range []string{"zones-listed-by-zone", "zones-listed-in-turn"} {
 		set, err := models.Simulate(t.Context(), caseOf(t, name, "replications=6"), models.Options{})
@@ -33,6 +35,7 @@ func TestALostZoneLeavesAQuorum(t *testing.T) {
 // waits there for the other one, which nobody takes out of the ISR. So what has come 2 minutes before
 // the zone is back expires, also what went to these partitions as the others had no leader.
 func TestALostQuorumStopsAllWrites(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, plane := range []string{"batch", "flow"} {
 		set, err := models.Simulate(t.Context(), caseOf(t, "quorum-lost-with-a-zone"), models.Options{Plane: plane})

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
 // A Spec can be read again when the files that it was read from are gone.
@@ -192,6 +194,7 @@ func TestManifestsThatDoNotDo(t *testing.T) {
 
 // Whatever is in a file, it is read or refused, and what is kept of it means the same.
 func FuzzFilesOfSettings(f *testing.F) {
+	effort.Slow(f)
 	for _, name := range []string{"server.properties", "producer.properties", "consumer.properties", "kafka.yaml", "topics.yaml"} {
 		source, err := settingsFiles(name)
 		if err != nil {

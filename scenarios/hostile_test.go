@@ -128,6 +128,7 @@ func hostileFiles() map[string]string {
 // No input hangs or ends the program: each of these comes back, and with
 // problems that name a place or the whole file.
 func TestHostileFilesAreRefused(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for name, source := range hostileFiles() {
 		t.Run(name, func(t *testing.T) {

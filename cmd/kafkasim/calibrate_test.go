@@ -182,6 +182,7 @@ func TestCalibrateRefusesWhatMakesNoSense(t *testing.T) {
 // A verification predicts with draws of what was calibrated, or of the profile
 // that it was told to take.
 func TestMachinesOfVerifications(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	s := &session{
 		program: program{simulate: imagined, healthy: slowMachine},

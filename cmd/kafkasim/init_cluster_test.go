@@ -13,6 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 )
 
@@ -53,6 +54,7 @@ func TestInitFromCluster(t *testing.T) {
 
 // TestInitIsInterrupted: an interrupt while it looks leaves no file.
 func TestInitIsInterrupted(t *testing.T) {
+	effort.Slow(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events"))
 	if err != nil {
 		t.Fatal(err)

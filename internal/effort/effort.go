@@ -19,11 +19,11 @@ func Choose[T any](short, usual, long T) T {
 	}
 }
 
-// Slow leaves a test out of make check: one that takes a second or more, however little it searches.
-func Slow(t *testing.T) {
-	t.Helper()
+// Slow leaves a test out of make check: one that takes half a second or more, however little it searches.
+func Slow(tb testing.TB) {
+	tb.Helper()
 	if testing.Short() {
-		t.Skip("make test runs it")
+		tb.Skip("make test runs it")
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -267,6 +268,7 @@ func TestLeaderFlushesBeforeItAnswers(t *testing.T) {
 // the mean latency is more by half a pause for the share of the time that it stands. 60 s
 // at 500/s have some 200 pauses; the mean of so many has a standard error of 4 %.
 func TestCollectionsStopABroker(t *testing.T) {
+	effort.Slow(t)
 	const pause = 40 * time.Millisecond
 	play := func(garbage string) (mean, most time.Duration, stood time.Duration) {
 		s := act{

@@ -256,6 +256,7 @@ func TestRestartTakesItsStartup(t *testing.T) {
 // TestDeployOfMembers: each closes, stays away, starts and has joined before the next one closes; with all members as
 // the target of a stop all are away at once.
 func TestDeployOfMembers(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		faults string
 		most   int // away at a time

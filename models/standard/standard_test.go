@@ -55,6 +55,7 @@ objectives:
 // TestEachCaseRuns: each breaks what it says, in the whole time that it has, and all is well again
 // before the load ends.
 func TestEachCaseRuns(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	spec := parseText(t, orders)
 	cases, skipped := Of(spec, nil)

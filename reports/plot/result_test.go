@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/resulttest"
@@ -41,6 +42,7 @@ func simulated(t *testing.T) *result.Set {
 }
 
 func TestResultFigures(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	s := simulated(t)
 	svgs := map[string]string{}

@@ -54,6 +54,7 @@ func TestIntervalsCoverOneFurtherValue(t *testing.T) {
 // covers what a further machine does in at least 95 % of 4,000 trials, less four
 // standard errors of 0.35 %.
 func TestIntervalsKnowWhatDrawsAreWorth(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	stream := rng.New(7, "intervals", "draws")
 	const trials, draws, each = 4000, 50, 8
