@@ -108,9 +108,18 @@ func (o *order) breaks() uint64 {
 	h := fnv.New64a()
 	for i := range o.faults {
 		f := &o.faults[i]
-		_, _ = fmt.Fprintf(h, "%d %d %v %v\n", f.Kind, f.At, f.Target, f.Between)
+		_, _ = fmt.Fprintf(h, "%d %d %v %v\n", f.Kind, f.At, spelled(f.Target)[0], [][]string{spelled(f.Between[0]...), spelled(f.Between[1]...)})
 	}
 	return h.Sum64()
+}
+
+// spelled are targets field by field, so that one more field of a Target does not give all days and years other chances.
+func spelled(targets ...scenarios.Target) []string {
+	words := make([]string, len(targets))
+	for i, t := range targets {
+		words[i] = fmt.Sprintf("{%s %d %d %d %d %d %d %d %s}", t.Kind, t.Cluster, t.Node, t.Topic, t.Partition, t.Group, t.Producer, t.Service, t.Rack)
+	}
+	return words
 }
 
 // sliceCluster is the day's cluster with so many brokers. Its controllers are dedicated ones:
