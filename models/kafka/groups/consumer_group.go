@@ -19,7 +19,6 @@ type consumerGroup struct {
 	consumerState
 	owners   []MemberKey       // by partition: who has it, or has not said that it has given it up
 	settled  int               // members that have reached the target
-	rested   Generation        // the last epoch in which all had
 	known    []TopicPartitions // what the coordinator's metadata has of each topic; nil: all
 	outgrown bool              // it has changed since the last heartbeat
 
@@ -133,16 +132,12 @@ func (g *Group) onConsumerRequest(now sim.Time, r GroupRequest, out []GroupEffec
 	return out
 }
 
-// noteState is ConsumerGroup.maybeUpdateGroupState, and counts what has come to rest.
+// noteState is ConsumerGroup.maybeUpdateGroupState.
 func (g *Group) noteState() {
 	c := &g.consumer
 	state := c.state()
 	if state != g.state {
 		g.transition(state)
-	}
-	if state == GroupStable && c.rested != c.epoch {
-		c.rested = c.epoch
-		g.completed++
 	}
 }
 

@@ -8,12 +8,13 @@ import (
 )
 
 // assign divides the partitions anew (GroupMetadataManager.maybeUpdateTargetAssignment,
-// TargetAssignmentBuilder).
+// TargetAssignmentBuilder). That is a rebalance, also where the next one comes before all have their share.
 func (g *Group) assign(now sim.Time) {
 	c := &g.consumer
 	c.target = g.cfg.target(&c.consumerState, c.known)
 	c.targetEpoch, c.assignedAt = c.epoch, now
 	c.countSettled()
+	g.completed++
 }
 
 func (c *GroupConfig) target(s *consumerState, known []TopicPartitions) *Plan {

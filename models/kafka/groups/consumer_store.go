@@ -77,7 +77,6 @@ func (g *Group) loadConsumers(now sim.Time, out []GroupEffect) []GroupEffect {
 	}
 	c.countSettled()
 	g.state, g.previous = c.state(), GroupDead
-	c.rested = c.epoch
 	return out
 }
 

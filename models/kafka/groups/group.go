@@ -231,7 +231,7 @@ func (g *Group) Plan() *Plan {
 }
 
 // Rebalances counts the completed ones: how often the group became stable
-// (Kafka's metric group-completed-rebalance-count).
+// (Kafka's metric group-completed-rebalance-count), or in the consumer protocol got another target.
 func (g *Group) Rebalances() int { return g.completed }
 
 // OnRequest handles a request other than an offset commit, and appends what
