@@ -36,6 +36,7 @@ func (w *membership) onGroupReply(now sim.Time, id msgID) {
 			})
 		}
 		w.fetchOffsets(now, i)
+		w.resumeCommits(now, i)
 		return
 	}
 	response := w.consumers.calls[msg.call].response

@@ -11,7 +11,8 @@ import (
 
 // An autoCommit is kgo's automatic commit under way. There is one at a time: what the
 // timer brings meanwhile waits for it (groupConsumer.commit, "waiting for prior commit
-// to finish before issuing another"), with the positions of its own tick.
+// to finish before issuing another"), with the positions of its own tick. Of
+// Java's, which do not wait for each other, it has the ticket of the last one and the timer.
 type autoCommit struct {
 	request groups.GroupRequest
 	parts   []part   // positions of its tick; empty: none is under way
@@ -137,8 +138,12 @@ func (w *membership) autoCommitFailed(now sim.Time, i memberID) {
 // onCommitRetry ends a back-off.
 func (w *membership) onCommitRetry(now sim.Time, i memberID, timer int64) {
 	m := &w.consumers.members[i]
-	if c := &m.auto; !m.down && c.timer == timer && c.ticket == 0 && len(c.parts) > 0 {
+	switch c := &m.auto; {
+	case m.down || c.timer != timer || c.ticket != 0:
+	case len(c.parts) > 0:
 		w.tryAutoCommit(now, i)
+	case m.polling:
+		w.autoCommit(now, i)
 	}
 }
 
@@ -148,6 +153,10 @@ func (w *membership) autoCommitAnswered(now sim.Time, i memberID, err groups.Gro
 	c := &m.auto
 	switch err { //nolint:exhaustive // the others end it
 	case groups.NotCoordinator, groups.CoordinatorNotAvailable, groups.CoordinatorLoading:
+		if !m.franzGo() {
+			w.commitSoon(now, i)
+			return
+		}
 		c.refused = true // client.go maybeDeleteStaleCoordinator
 		w.autoCommitFailed(now, i)
 		return
@@ -159,6 +168,30 @@ func (w *membership) autoCommitAnswered(now sim.Time, i memberID, err groups.Gro
 		}
 	}
 	w.endAutoCommit(now, i)
+}
+
+// commitSoon makes Java's next automatic commit due after retry.backoff.ms, not after its interval
+// (ConsumerCoordinator.autoCommitOffsetsAsync, CommitRequestManager.maybeResetTimerWithBackoff).
+func (w *membership) commitSoon(now sim.Time, i memberID) {
+	m := &w.consumers.members[i]
+	m.dropAutoCommit()
+	for k := range m.owned {
+		m.owned[k].sent = -1
+	}
+	m.commitAt = now.Add(m.config.Config.RetryBackoff)
+	w.engine.Schedule(m.commitAt, evCommitRetry, m.node, m.auto.timer)
+}
+
+// resumeCommits is a Java member that has a coordinator again. A commit that was under way has failed with
+// the connection to the old one (AbstractCoordinator.markCoordinatorUnknown); one that fell due is sent now.
+func (w *membership) resumeCommits(now sim.Time, i memberID) {
+	switch m := &w.consumers.members[i]; {
+	case m.franzGo():
+	case m.auto.ticket != 0:
+		w.commitSoon(now, i)
+	case m.polling:
+		w.autoCommit(now, i)
+	}
 }
 
 // endAutoCommit lets the commit go on that waits.

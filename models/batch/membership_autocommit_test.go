@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -115,5 +116,43 @@ func TestJavaMembersCommitTogether(t *testing.T) {
 				t.Errorf("run %d at %v: the next commits are due at %v", i, when, due)
 			}
 		}
+	}
+}
+
+// TestJavaCommitsAsSoonAsItCan: a commit that fails, or falls due without a coordinator, is made up for
+// when the outage is over, and not an interval later.
+func TestJavaCommitsAsSoonAsItCan(t *testing.T) {
+	const (
+		interval = 30 * time.Second
+		outage   = 20 * time.Second // at most: 12 s, TCP's next attempt, and the look for a coordinator
+	)
+	for name, fault := range map[string]string{
+		"a broker dies":      "kind: broker_crash, target: broker 2",
+		"replication stalls": "kind: partition, between: [[broker 2], [broker 1, broker 3]], duration: 12 s",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := act{
+				duration:  "100 s",
+				producers: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
+				consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {auto.commit.interval.ms: 30000}}\n",
+				faults:    "  - {at: 35 s, " + fault + "}\n",
+			}.set(t)
+			var longest time.Duration
+			for i := range 12 {
+				var offset kafka.Offset
+				var since sim.Time
+				s.watch(i, func(w *world, e *sim.Event) {
+					if now := w.consumers.groups[0].committed[0]; now > offset {
+						if offset > 0 {
+							longest = max(longest, e.At.Sub(since))
+						}
+						offset, since = now, e.At
+					}
+				})
+			}
+			if longest < interval+5*time.Second || longest > interval+outage {
+				t.Errorf("the committed offset stood still for %v at most, want the interval and most of the outage", longest)
+			}
+		})
 	}
 }

@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"cmp"
+
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -162,14 +164,16 @@ func (w *readers) enterPoll(now sim.Time, i memberID) {
 
 // autoCommit is the client's automatic commit of processed positions: Java's at a
 // poll when the interval is over (ConsumerCoordinator.maybeAutoCommitOffsetsAsync),
-// an empty one included, kgo's by its own timer (evCommitDue).
+// an empty one included, kgo's by its own timer (evCommitDue). A poll without a coordinator
+// does not get that far (ConsumerCoordinator.poll), so that the commit stays due.
 func (w *readers) autoCommit(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
-	if m.config.Commit != scenarios.CommitAfterProcessing || m.config.Client != scenarios.Java || now < m.commitDue() {
+	if m.config.Commit != scenarios.CommitAfterProcessing || m.config.Client != scenarios.Java || now < m.commitDue() || m.coordinator < 0 {
 		return
 	}
 	m.commitAt = now.Add(m.config.Config.AutoCommitInterval)
-	w.commitPositions(now, i, false)
+	unanswered := m.auto.ticket
+	m.auto.ticket = cmp.Or(w.commitPositions(now, i, false), unanswered)
 }
 
 // commitDue is when a Java member's interval is over. Each rebalance begins it anew
