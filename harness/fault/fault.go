@@ -286,7 +286,11 @@ func (e *Executor) begin(ctx context.Context, i int, f *scenarios.Fault) (healer
 // happened notes that a fault took effect.
 func (e *Executor) happened(i int, at time.Time, brokers []int) {
 	e.note(i, func(a *Applied) { a.At, a.Brokers = at, brokers })
-	e.say("%s of %v at %s", e.spec.Faults[i].Kind, brokers, at.Sub(e.zero).Round(time.Millisecond))
+	what := e.spec.FaultWords(&e.spec.Faults[i])
+	if len(brokers) > 0 {
+		what += fmt.Sprintf(" (ids %v)", brokers)
+	}
+	e.say("%s at %s", what, at.Sub(e.zero).Round(time.Millisecond))
 }
 
 // skip notes that a fault had nothing to hit.

@@ -40,7 +40,7 @@ final class Copier {
 	/** How long the member may wait for records. */
 	Duration patience() {
 		if (!transacts) {
-			return Duration.ofMinutes(1);
+			return Member.POLL;
 		}
 		return Duration.ofNanos(ends == 0 ? plan.copies().every() : Math.max(0, ends - Clock.now()));
 	}

@@ -25,6 +25,8 @@ final class Member implements Main.Clients, ConsumerRebalanceListener {
 	private static final String SELF = "kafkasim.member";
 	/** What the log has lost, as harness/journal names it. */
 	private static final int DATA_LOSS = -107;
+	/** The timeout of a poll, as the simulated application has it: for so long one that finds no coordinator fetches nothing. */
+	static final Duration POLL = Duration.ofMillis(100);
 
 	private final Plan plan;
 	private final Journal journal;
@@ -99,7 +101,7 @@ final class Member implements Main.Clients, ConsumerRebalanceListener {
 
 	private void poll() {
 		long asked = Clock.now();
-		ConsumerRecords<byte[], byte[]> records = client.poll(copier == null ? Duration.ofMinutes(1) : copier.patience());
+		ConsumerRecords<byte[], byte[]> records = client.poll(copier == null ? POLL : copier.patience());
 		long began = Clock.now();
 		for (TopicPartition at : records.partitions()) {
 			polled(at, records.records(at), began);

@@ -124,6 +124,9 @@ func (r *repetition) settled(ctx context.Context) (bool, error) {
 			return false, nil
 		}
 	}
+	if !r.committedWhole(ctx) {
+		return false, nil
+	}
 	for t := range r.spec.Topics {
 		for p := range r.spec.Topics[t].Partitions {
 			if !r.readToEnd(account.Partition{Topic: uint16(t), Partition: int32(p)}) {
@@ -131,7 +134,7 @@ func (r *repetition) settled(ctx context.Context) (bool, error) {
 			}
 		}
 	}
-	return r.site.committedWhole(ctx)
+	return true, nil
 }
 
 // readToEnd says whether a partition has a high watermark that every group has
@@ -151,23 +154,22 @@ func (r *repetition) readToEnd(at account.Partition) bool {
 	return true
 }
 
-// committedWhole says whether no leader's log goes beyond its high watermark.
-func (a *admin) committedWhole(ctx context.Context) (bool, error) {
-	dirs, err := a.kadm.DescribeAllLogDirs(ctx, nil)
+// committedWhole says whether no leader's log goes beyond its high watermark: with acks=1 records are
+// acknowledged that no consumer can see yet.
+func (r *repetition) committedWhole(ctx context.Context) bool {
+	request, names := latestOffsets(r.spec, logEnds)
+	asking, cancel := context.WithTimeout(ctx, freshness)
+	defer cancel()
+	answer, err := request.RequestWith(asking, r.site.admin.client)
 	if err != nil {
-		return false, nil //nolint:nilerr // a broker is away: it is asked again
+		return false // a leader is away: it is asked again
 	}
-	details, err := a.kadm.ListTopics(ctx, a.topicNames()...)
-	if err != nil {
-		return false, nil //nolint:nilerr // as above
-	}
-	whole := true
-	for t := range a.spec.Topics {
-		name := a.spec.Topics[t].Name
-		for _, p := range details[name].Partitions.Sorted() {
-			found, known := dirs[p.Leader].LookupPartition(name, p.Partition)
-			whole = whole && known && found.OffsetLag == 0
+	for _, t := range answer.Topics {
+		for _, p := range t.Partitions {
+			if hw, _ := r.watching.latest(account.Partition{Topic: names[t.Topic], Partition: p.Partition}); p.ErrorCode != 0 || p.Offset > hw {
+				return false
+			}
 		}
 	}
-	return whole, nil
+	return true
 }

@@ -75,23 +75,35 @@ func (w *watcher) end() {
 	w.running.Wait()
 }
 
-// watchBroker asks one broker for the high watermarks of every partition that it
-// leads. A consumer's ListOffsets of the latest offset is the high watermark.
-func (w *watcher) watchBroker(ctx context.Context, client *kgo.Client, id int, zero time.Time) {
+// Who asks for the latest offset decides what it is (ReplicaManager.fetchOffset): a consumer is told the
+// high watermark, and ListOffsetsRequest.DEBUGGING_REPLICA_ID the end of the log.
+const (
+	highWatermarks = -1
+	logEnds        = -2
+)
+
+// latestOffsets asks for one of these of every partition, and numbers the topics by name.
+func latestOffsets(spec *scenarios.Spec, which int32) (*kmsg.ListOffsetsRequest, map[string]uint16) {
 	request := kmsg.NewPtrListOffsetsRequest()
-	request.ReplicaID = -1
+	request.ReplicaID = which
 	names := map[string]uint16{}
-	for t := range w.spec.Topics {
-		names[w.spec.Topics[t].Name] = uint16(t)
+	for t := range spec.Topics {
+		names[spec.Topics[t].Name] = uint16(t)
 		topic := kmsg.NewListOffsetsRequestTopic()
-		topic.Topic = w.spec.Topics[t].Name
-		for p := range w.spec.Topics[t].Partitions {
+		topic.Topic = spec.Topics[t].Name
+		for p := range spec.Topics[t].Partitions {
 			partition := kmsg.NewListOffsetsRequestTopicPartition()
 			partition.Partition, partition.Timestamp, partition.CurrentLeaderEpoch = int32(p), -1, -1
 			topic.Partitions = append(topic.Partitions, partition)
 		}
 		request.Topics = append(request.Topics, topic)
 	}
+	return request, names
+}
+
+// watchBroker asks one broker for the high watermarks of every partition that it leads.
+func (w *watcher) watchBroker(ctx context.Context, client *kgo.Client, id int, zero time.Time) {
+	request, names := latestOffsets(w.spec, highWatermarks)
 	for {
 		since := time.Since(zero.Add(-watchLead))
 		if !fault.SleepUntil(ctx, time.Now().Add(watchInterval-(since%watchInterval+watchInterval)%watchInterval)) {

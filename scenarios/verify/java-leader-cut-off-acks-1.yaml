@@ -23,6 +23,7 @@ consumers:
 faults:
   - {at: 6 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]], duration: 15 s}
 objectives:
+  - records.in_flight_at_end == 0
   # 67/s for the cut, less 4 standard deviations of the arrivals ...
   - min(records.lost.acked) > 870
   # ... and for the 5 s between two attempts to connect, and 4 standard deviations more.
