@@ -76,7 +76,7 @@ func TestRealCluster(t *testing.T) {
 
 // TestRealCombinedMode runs the smallest cluster, without eligible leader replicas.
 func TestRealCombinedMode(t *testing.T) {
-	effort.Long(t, "none, and TestRealInterrupt starts the same cluster")
+	effort.Long(t, "TestRealInterrupt, which starts the same cluster")
 	c := running(t, `{brokers: 1, controllers: 0, features: {eligible_leader_replicas: false}}`, realKafka(t))
 	s := &site{T: t, c: c}
 	n := s.node(1)

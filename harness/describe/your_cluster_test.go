@@ -218,7 +218,7 @@ func TestRealYourCluster(t *testing.T) {
 	}
 	s.kafkasim("run", path, "--runs", "2", "--quiet")
 	t.Run("a leader is killed", func(t *testing.T) {
-		effort.Long(t, "none, and .ci/run verifies a prediction on real Kafka")
+		effort.Long(t, "a prediction that .ci/run verifies on real Kafka")
 		broken := *s
 		broken.T = t
 		broken.doesAsPredicted(text, measure.Options{Engine: e, Image: found})

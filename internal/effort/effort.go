@@ -31,6 +31,6 @@ func Slow(tb testing.TB) {
 func Long(t *testing.T, cheaper string) {
 	t.Helper()
 	if !Choose(false, false, true) {
-		t.Skip("make long runs it; make test has " + cheaper)
+		t.Skip("make long runs it; nearest to it is " + cheaper)
 	}
 }

@@ -130,7 +130,7 @@ func (s *setup) rackLoss(lasts time.Duration) fault {
 func (s *setup) cut(leader string, lasts time.Duration) fault {
 	f := fault{name: "leader-cut-off", words: "a leader is cut off from the other servers, and not from its clients", lasts: lasts}
 	if len(s.cluster.Brokers) < 2 {
-		f.why = "the cluster has one broker"
+		f.why = "the cluster has 1 broker"
 		return f
 	}
 	var others []string // the leader among them: nobody is cut off from himself

@@ -151,7 +151,7 @@ func TestFaultsThatASetupCannotHave(t *testing.T) {
 func TestEveryShippedScenarioHasCases(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	reasons := []string{"stand in no racks", "there is no consumer group", "runs as a day", "a case lasts", "has 1 broker", "has one broker"}
+	reasons := []string{"stand in no racks", "there is no consumer group", "runs as a day", "a case lasts", "has 1 broker"}
 	for _, e := range scenarios.Embedded() {
 		spec, problems := scenarios.Parse(e.Name, e.Source, nil)
 		if len(problems) > 0 {
