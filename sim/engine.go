@@ -29,7 +29,7 @@ type Event struct {
 // cancel: let a stale event fire and drop it by a generation number in Arg.
 // An Engine is not for concurrent use.
 type Engine struct {
-	queue       eventHeap
+	queue       eventQueue
 	now         Time
 	fired       uint64
 	fingerprint uint64
@@ -55,7 +55,7 @@ func (e *Engine) Schedule(at Time, kind Kind, entity Entity, arg int64) {
 	if at < e.now || at == Never {
 		e.refuse(at, kind, entity)
 	}
-	e.queue.push(at, payload{arg: arg, entity: entity, kind: kind})
+	e.queue.push(e.now, at, payload{arg: arg, entity: entity, kind: kind})
 }
 
 // After adds an event d after Now. It panics if d is negative, or if the
@@ -75,10 +75,10 @@ func (e *Engine) refuse(at Time, kind Kind, entity Entity) {
 // Next removes the earliest event, moves the clock to it and returns it. It
 // returns false, and changes nothing, if no event is pending.
 func (e *Engine) Next() (Event, bool) {
-	if !e.queue.settle() {
+	event, some := e.queue.pop()
+	if !some {
 		return Event{}, false
 	}
-	event := e.queue.pop()
 	e.now = event.At
 	e.fired++
 	e.fingerprint = fold(e.fingerprint, event)
@@ -88,16 +88,14 @@ func (e *Engine) Next() (Event, bool) {
 // PeekTime is the instant of the earliest pending event; Never and false if
 // there is none.
 func (e *Engine) PeekTime() (Time, bool) {
-	if !e.queue.settle() {
-		return Never, false
-	}
-	return Time(e.queue.keys[root].at), true
+	at := e.queue.peek()
+	return at, at != Never
 }
 
 // Reset makes e an engine at time 0 without events, and keeps its memory.
 func (e *Engine) Reset() {
-	e.queue.reset()
-	*e = Engine{queue: e.queue}
+	e.queue.later.reset()
+	*e = Engine{queue: eventQueue{later: e.queue.later}}
 }
 
 // CopyTo makes dst an independent copy of e, reusing dst's memory: the same
@@ -106,8 +104,10 @@ func (e *Engine) CopyTo(dst *Engine) {
 	if dst == e {
 		return
 	}
-	e.queue.copyTo(&dst.queue)
-	dst.now, dst.fired, dst.fingerprint = e.now, e.fired, e.fingerprint
+	heap := dst.queue.later
+	e.queue.later.copyTo(&heap)
+	*dst = *e
+	dst.queue.later = heap
 }
 
 // fold mixes an event into the fingerprint h. Each step is a bijection of h

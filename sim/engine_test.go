@@ -41,11 +41,13 @@ func TestEngineEqualsTwin(t *testing.T) {
 		var e Engine
 		var w twin
 		spread := 1 + r.IntN(1000) // small: nearly all times are equal
+		// Events wait in the list until it is full, in list and heap alike, or mostly in the heap.
+		tick := time.Duration([]Time{1, moments / 500, moments / 4}[seed%3])
 		for step := range 4000 {
 			grow := 0.5 + 0.25*float64(1-2*(step/500%2))
 			switch p := r.Float64(); {
 			case p < grow:
-				d := time.Duration(r.IntN(spread))
+				d := tick * time.Duration(r.IntN(spread))
 				x := Event{At: w.now.Add(d), Kind: Kind(r.Uint32()), Entity: Entity(r.Uint32()), Arg: int64(r.Uint64())}
 				e.After(d, x.Kind, x.Entity, x.Arg)
 				w.schedule(x)

@@ -14,11 +14,10 @@ import "math/bits"
 // schedules something else soon, which then sinks from the root instead of
 // rising from the bottom, and the last event stays where it is.
 type eventHeap struct {
-	keys  []key
-	slab  []payload
-	free  int32  // 1 + the first free slot of slab, 0 if there is none; the next one is in its arg
-	order uint64 // of the next event to be pushed
-	hole  bool   // at the root: the event there has been popped
+	keys []key
+	slab []payload
+	free int32 // 1 + the first free slot of slab, 0 if there is none; the next one is in its arg
+	hole bool  // at the root: the event there has been popped
 }
 
 const root = 3
@@ -65,15 +64,19 @@ func (h *eventHeap) len() int {
 // reports whether the heap has events. Only then may keys[root] be read.
 func (h *eventHeap) settle() bool {
 	if h.hole {
-		h.hole = false
-		last := len(h.keys) - 1
-		x := h.keys[last]
-		h.keys = h.keys[:last]
-		if last > root {
-			sink(h.keys, x)
-		}
+		h.closeHole()
 	}
 	return len(h.keys) > root
+}
+
+func (h *eventHeap) closeHole() {
+	h.hole = false
+	last := len(h.keys) - 1
+	x := h.keys[last]
+	h.keys = h.keys[:last]
+	if last > root {
+		sink(h.keys, x)
+	}
 }
 
 // first is the earliest event of a settled heap that is not empty.
@@ -85,8 +88,8 @@ func (h *eventHeap) first() Event {
 
 func (k key) slot() uint64 { return k.rank & (maxPending - 1) }
 
-// push adds an event.
-func (h *eventHeap) push(at Time, p payload) {
+// push adds an event, whose key has no slot yet.
+func (h *eventHeap) push(x key, p payload) {
 	slot := h.free - 1
 	if slot >= 0 {
 		h.free = int32(h.slab[slot].arg)
@@ -94,11 +97,7 @@ func (h *eventHeap) push(at Time, p payload) {
 	} else {
 		slot = h.extend(p)
 	}
-	if h.order >= maxOrder {
-		panic("sim: more than 2^40 events scheduled in one run")
-	}
-	x := key{uint64(at), h.order<<slotBits | uint64(slot)}
-	h.order++
+	x.rank |= uint64(slot)
 	if h.hole {
 		h.hole = false
 		sink(h.keys, x)
