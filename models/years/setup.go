@@ -16,7 +16,8 @@ type setup struct {
 	period time.Duration // after which the load is as before
 	// placements are where partitions stand, by number of a run.
 	placements [][][]int
-	peaks      []float64 // records/s at the peak, by partition
+	peaks      []float64            // records/s at the peak, by partition
+	units      [][]scenarios.Target // what may fail, by fault
 	keyed      *workload.Shares
 }
 

@@ -137,7 +137,7 @@ func (s *setup) failure(fault int, at time.Duration, n int, draws *rng.Stream) [
 		one.Process, one.Drawn, one.Duration, one.Target = nil, true, away(&p.Duration, n), p.Failures[n%len(p.Failures)].Target
 		faults = []scenarios.Fault{one}
 	} else {
-		units := s.spec.Units(f)
+		units := s.units[fault]
 		if len(units) == 0 {
 			return nil
 		}
@@ -159,22 +159,22 @@ const parts = 3
 // away is a time away: of equal parts of its law the mean of one, in turn.
 func away(d *scenarios.RandomDuration, n int) time.Duration {
 	const steps = 20
-	sum := 0.0
+	sum, quantile := 0.0, quantiles(d)
 	for i := range steps {
-		sum += quantile(d, (float64(n%parts)+(float64(i)+0.5)/steps)/parts)
+		sum += quantile((float64(n%parts) + (float64(i)+0.5)/steps) / parts)
 	}
 	return max(1, time.Duration(sum/steps).Round(time.Second))
 }
 
-// quantile is that of a time away, in nanoseconds.
-func quantile(d *scenarios.RandomDuration, p float64) float64 {
+// quantiles are those of a time away, in nanoseconds.
+func quantiles(d *scenarios.RandomDuration) func(p float64) float64 {
 	switch d.Distribution {
 	case scenarios.ExponentialTime:
-		return -math.Log1p(-p) * float64(d.Mean)
+		return func(p float64) float64 { return -math.Log1p(-p) * float64(d.Mean) }
 	case scenarios.LognormalTime:
 		sigma := math.Log(float64(d.P99)/float64(d.Median)) / rng.Z99
-		return float64(d.Median) * math.Exp(sigma*math.Sqrt2*math.Erfinv(2*p-1))
+		return func(p float64) float64 { return float64(d.Median) * math.Exp(sigma*math.Sqrt2*math.Erfinv(2*p-1)) }
 	case scenarios.FixedTime:
 	}
-	return float64(d.Mean)
+	return func(float64) float64 { return float64(d.Mean) }
 }

@@ -68,6 +68,9 @@ type incident struct {
 func New(ctx context.Context, spec *scenarios.Spec, options Options) (*Study, error) {
 	s := &Study{Options: options, setup: setup{spec: spec, period: periodOf(spec), keyed: new(workload.Shares)}}
 	s.setup.findPeaks()
+	for i := range spec.Faults {
+		s.setup.units = append(s.setup.units, spec.Units(&spec.Faults[i]))
+	}
 	s.setup.placements = make([][][]int, Finely*options.Incidents)
 	for i := range s.setup.placements {
 		s.setup.placements[i] = s.setup.placement(i)

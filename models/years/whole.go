@@ -209,18 +209,18 @@ func (s *Study) outagesOf(sets [][]int) []outage {
 func (s *Study) hitsOf(fault int, sets [][]int) []outage {
 	f := &s.setup.spec.Faults[fault]
 	p, copies := f.Process, len(sets[0])
-	units := s.setup.spec.Units(f)
+	units := s.setup.units[fault]
 	if len(units) == 0 {
 		return nil
 	}
 	yearly := float64(len(units)) * float64(chain.Year) / p.MeanUp() // while it is up
-	extra := s.extra(fault)
+	extra, quantile := s.extra(fault), quantiles(&p.Duration)
 	outageOf := func(takes []int, kind scenarios.FaultKind, rate float64) outage {
 		o := outage{fault: fault, kind: kind, extra: extra}
 		o.Takes, o.Rate, o.Mean = takes, rate, time.Duration(p.Duration.MeanAway())+extra
 		if p.Duration.Distribution != scenarios.ExponentialTime {
 			o.Draw = func(draws *rng.Stream) time.Duration {
-				return max(1, time.Duration(quantile(&p.Duration, draws.OpenFloat64()))) + extra
+				return max(1, time.Duration(quantile(draws.OpenFloat64()))) + extra
 			}
 		}
 		return o
