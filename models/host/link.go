@@ -89,7 +89,9 @@ func (l *Link) interleave(now sim.Time, b unit.Bytes) sim.Time {
 
 // spend takes b bytes' time out of the credit, and returns it.
 func (l *Link) spend(now sim.Time, b unit.Bytes) time.Duration {
-	l.bucket.Pass(max(0, now.Sub(l.free)).Seconds(), 0)
+	if now > l.free && l.bucket.level < l.bucket.Capacity {
+		l.bucket.Pass(now.Sub(l.free).Seconds(), 0)
+	}
 	took := l.bucket.Time(float64(b))
 	l.bucket.Pass(took, float64(b))
 	span := ceilNanos(took)

@@ -13,8 +13,10 @@ import (
 // Keys draws keys 0..count-1 of which key k has probability ∝ 1/(k+1)^skew
 // (Zipf). It is read-only once made, so that all instances share one.
 type Keys struct {
+	// One of these is set.
+	even int // how many there are, where they are few and all as likely
 	few  *alias
-	many *zipf // where there are no few
+	many *zipf
 }
 
 // mostTabled is how many keys are looked at one by one at most: a table of them takes 12 MiB
@@ -29,12 +31,18 @@ func NewKeys(k scenarios.Keys) *Keys {
 	if k.Count > mostTabled {
 		return &Keys{many: newZipf(k)}
 	}
+	if k.Skew == 0 {
+		return &Keys{even: k.Count}
+	}
 	return &Keys{few: newAlias(weigh(k))}
 }
 
 // Next draws a key.
 func (k *Keys) Next(stream *rng.Stream) int32 {
-	if k.few != nil {
+	switch {
+	case k.even > 0:
+		return int32(min(int(stream.Float64()*float64(k.even)), k.even-1))
+	case k.few != nil:
 		return k.few.next(stream)
 	}
 	return k.many.next(stream)

@@ -33,14 +33,14 @@ func TestMurmur2IsKafkas(t *testing.T) {
 	}
 }
 
-// Few keys are drawn from a table and many without one: both follow the law, at any skew.
+// Few keys are drawn otherwise than many: both follow the law, at any skew.
 func TestKeysFollowZipf(t *testing.T) {
 	t.Parallel()
 	for _, skew := range []float64{0, 0.5, 0.9, 1, 1.5, 10} {
 		const count, draws = 200, 100_000
 		k := scenarios.Keys{Count: count, Skew: skew}
 		weights, sum := weigh(k)
-		for name, keys := range map[string]*Keys{"a table": NewKeys(k), "no table": {many: newZipf(k)}} {
+		for name, keys := range map[string]*Keys{"few": NewKeys(k), "many": {many: newZipf(k)}} {
 			s := rng.New(1, "keys", "draws")
 			seen := make([]float64, count)
 			for range draws {
@@ -57,7 +57,7 @@ func TestKeysFollowZipf(t *testing.T) {
 			}
 			// Four standard deviations of χ², and what a last class of few adds.
 			if free := classes - 1; math.Abs(chi-free) > 4*math.Sqrt(2*free)+3 {
-				t.Errorf("skew %g with %s: χ² = %.1f, want %.0f ± %.0f", skew, name, chi, free, 4*math.Sqrt(2*free))
+				t.Errorf("skew %g, drawn like %s: χ² = %.1f, want %.0f ± %.0f", skew, name, chi, free, 4*math.Sqrt(2*free))
 			}
 		}
 	}
