@@ -77,7 +77,7 @@ type fromReaders interface {
 
 // fromNetwork is who takes what the network brings, or does not.
 type fromNetwork interface {
-	dispatch(e *sim.Event)
+	dispatch(e sim.Event)
 	process(now sim.Time, id msgID)
 	dropped(now sim.Time, id msgID)
 	freeAny(id msgID)

@@ -52,8 +52,8 @@ type recentEvents struct {
 	count  int
 }
 
-func (r *recentEvents) add(e *sim.Event) {
-	r.events[r.count%lastEvents] = *e
+func (r *recentEvents) add(e sim.Event) {
+	r.events[r.count%lastEvents] = e
 	r.count++
 }
 

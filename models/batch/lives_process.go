@@ -304,8 +304,9 @@ func (w *lives) syncLogs(now sim.Time, b nodeID) {
 	}
 }
 
-// resetBrokers makes every broker a running one that has applied the metadata.
-func (w *lives) resetBrokers() {
+// resetBrokers makes every broker a running one that has applied the metadata. Logs take
+// the memory of those of the run before.
+func (w *lives) resetBrokers(before []replica) {
 	p := w.plan
 	w.brokers = make([]broker, p.brokers)
 	w.hosts = make([][]replicaID, p.brokers)
@@ -334,6 +335,9 @@ func (w *lives) resetBrokers() {
 				partition: kafka.PartitionID(i), broker: nodeID(id) - 1, index: kafka.ReplicaIndex(n),
 				epoch: -1, source: -1, fetcher: -1,
 				leader: replication.Leader{Followers: make([]replication.Follower, len(w.assigned[i]))},
+			}
+			if r < len(before) {
+				w.replicas[r].log.entries = before[r].log.entries[:0]
 			}
 			w.hosts[id-1] = append(w.hosts[id-1], replicaID(r))
 		}

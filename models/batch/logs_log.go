@@ -77,7 +77,10 @@ func (l *replicaLog) position(offset kafka.Offset, hint int64) int64 {
 	if offset >= l.end {
 		return l.endPosition()
 	}
-	low, high := 0, len(l.entries)
+	low, high := max(0, len(l.entries)-1), len(l.entries)
+	for back := 4; low > 0 && l.entries[low].base > offset; back *= 4 { // most offsets are near the end
+		low, high = max(0, low-back), low
+	}
 	for low < high {
 		mid := int(uint(low+high) >> 1)
 		if l.entries[mid].base <= offset {

@@ -104,9 +104,9 @@ func (s *stage) observe(n int, before, after func(w *world, e *sim.Event)) outco
 			break
 		}
 		e = next
-		w.recent.add(&e)
+		w.recent.add(e)
 		before(w, &e)
-		w.dispatch(&e)
+		w.dispatch(e)
 		after(w, &e)
 	}
 	w.finish()

@@ -75,7 +75,7 @@ func (w *network) onTurn(now sim.Time, b nodeID) {
 	for len(q.nodes) > 0 && free == now {
 		node, t := w.nextTurn(q)
 		w.messages[t.message].turn = !w.processes[node].paused
-		w.up.dispatch(&sim.Event{At: now, Kind: t.kind, Entity: node, Arg: int64(t.message)})
+		w.up.dispatch(sim.Event{At: now, Kind: t.kind, Entity: node, Arg: int64(t.message)})
 		free = w.machines.host.Free(now, int(b))
 	}
 	q.due = sim.Never

@@ -46,7 +46,7 @@ func carried(w *world) volume {
 		if e.Kind == evArrive {
 			v.count(w, &w.messages[e.Arg])
 		}
-		w.dispatch(&e)
+		w.dispatch(e)
 	}
 	w.finish()
 	return v

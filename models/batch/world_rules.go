@@ -164,7 +164,7 @@ func ofMember(happen func(w *world, now sim.Time, i memberID, arg int64)) eventR
 }
 
 // needed is the node whose process an event needs, or -1.
-func (w *world) needed(rule *eventRule, e *sim.Event) nodeID {
+func (w *world) needed(rule *eventRule, e sim.Event) nodeID {
 	switch rule.needs {
 	case itself:
 		return e.Entity
@@ -184,11 +184,11 @@ func (w *world) needed(rule *eventRule, e *sim.Event) nodeID {
 }
 
 // dispatch lets an event happen. One that needs a frozen process waits for it.
-func (w *world) dispatch(e *sim.Event) {
+func (w *world) dispatch(e sim.Event) {
 	rule := &w.shared.events[e.Kind]
 	if w.frozen > 0 {
 		if n := w.needed(rule, e); n >= 0 && w.processes[n].paused {
-			w.processes[n].deferred = append(w.processes[n].deferred, *e)
+			w.processes[n].deferred = append(w.processes[n].deferred, e)
 			return
 		}
 	}

@@ -41,6 +41,9 @@ type Runner struct {
 // NewRunner returns a runner of p's scenario.
 func (p *Plane) NewRunner() *Runner { return &Runner{plane: p} }
 
+// SwitchTo makes r a runner of p's scenario, with the memory that it has.
+func (r *Runner) SwitchTo(p *Plane) { r.plane = p }
+
 // checkEvery is how many events pass between two looks at the context. In a large
 // cluster one of them may take milliseconds.
 const checkEvery = 1 << 6
@@ -110,8 +113,8 @@ func (w *world) step() bool {
 		w.done = true
 		return false
 	}
-	w.recent.add(&e)
-	w.dispatch(&e)
+	w.recent.add(e)
+	w.dispatch(e)
 	return true
 }
 

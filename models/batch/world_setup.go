@@ -137,7 +137,7 @@ func (w *world) reset(s *shared, number int) {
 	w.quotas = newQuotas(p)
 	w.resetNetwork()
 	w.resetControl()
-	w.resetBrokers()
+	w.resetBrokers(old.replicas)
 	w.resetObserved()
 	w.resetProducers()
 	w.resetTransactions()

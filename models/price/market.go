@@ -158,7 +158,9 @@ func (m *Market) buy(ctx context.Context, o *order, draw int) (*lot, *batch.View
 	number := draw % m.incidents
 	view, err := l.views.get(ctx, strconv.Itoa(number), func(ctx context.Context) (batch.View, error) {
 		defer m.bureau.enter(Words(l.spec.Faults))()
-		return l.plane.NewRunner().View(ctx, number)
+		runner := m.bureau.runner(l.plane)
+		defer m.bureau.spare.Put(runner)
+		return runner.View(ctx, number)
 	})
 	if err != nil {
 		return nil, nil, err

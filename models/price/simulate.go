@@ -11,6 +11,7 @@ import (
 // A bureau simulates slices for all who ask, no more at a time than it has room for.
 type bureau struct {
 	room     chan struct{} // has an entry for each run under way
+	spare    sync.Pool     // runners that are done, for their memory
 	progress func(what string, done, total int)
 	telling  sync.Mutex
 }
@@ -37,7 +38,8 @@ func run[T any](ctx context.Context, b *bureau, what string, spec *scenarios.Spe
 	var team sync.WaitGroup
 	for range min(total, cap(b.room)) {
 		team.Go(func() {
-			runner := plane.NewRunner()
+			runner := b.runner(plane)
+			defer b.spare.Put(runner)
 			for i := range numbers {
 				b.room <- struct{}{}
 				out[i], errs[i] = one(ctx, runner, i)
@@ -71,6 +73,16 @@ func (b *bureau) enter(what string) (leave func()) {
 	b.room <- struct{}{}
 	b.tell(func() (string, int, int) { return what, 0, 0 })
 	return func() { <-b.room }
+}
+
+// runner returns one of a plane, with the memory of an earlier one if there is any to spare.
+func (b *bureau) runner(plane *batch.Plane) *batch.Runner {
+	runner, spare := b.spare.Get().(*batch.Runner)
+	if !spare {
+		return plane.NewRunner()
+	}
+	runner.SwitchTo(plane)
+	return runner
 }
 
 // count begins to count how many of a slice's runs are done, and tells it each time.
