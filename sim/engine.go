@@ -24,10 +24,9 @@ type Event struct {
 // order of time, and in the order in which they were scheduled where times are
 // equal. Scheduling in the past is a bug of the model and panics.
 //
-// The zero value is an engine at time 0 without events. An Engine is flat: use
-// CopyTo to fork a run (plain assignment would share memory). There is no
-// cancel: let a stale event fire and drop it by a generation number in Arg.
-// An Engine is not for concurrent use.
+// The zero value is an engine at time 0 without events. There is no cancel: let a
+// stale event fire and drop it by a generation number in Arg. An Engine is not to be
+// copied, nor for concurrent use.
 type Engine struct {
 	queue       eventQueue
 	now         Time
@@ -92,22 +91,27 @@ func (e *Engine) PeekTime() (Time, bool) {
 	return at, at != Never
 }
 
+// Pending yields the events that are still to fire, in no particular order.
+func (e *Engine) Pending(yield func(Event) bool) {
+	q := &e.queue
+	for _, x := range q.soon[:q.count] {
+		if !yield(x.event(x.key)) {
+			return
+		}
+	}
+	if q.later.settle() {
+		for _, k := range q.later.keys[root:] {
+			if !yield(q.later.slab[k.slot()].event(k)) {
+				return
+			}
+		}
+	}
+}
+
 // Reset makes e an engine at time 0 without events, and keeps its memory.
 func (e *Engine) Reset() {
 	e.queue.later.reset()
 	*e = Engine{queue: eventQueue{later: e.queue.later}}
-}
-
-// CopyTo makes dst an independent copy of e, reusing dst's memory: the same
-// clock, pending events, order among equals, counter and fingerprint.
-func (e *Engine) CopyTo(dst *Engine) {
-	if dst == e {
-		return
-	}
-	heap := dst.queue.later
-	e.queue.later.copyTo(&heap)
-	*dst = *e
-	dst.queue.later = heap
 }
 
 // fold mixes an event into the fingerprint h. Each step is a bijection of h

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"cmp"
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -33,6 +35,10 @@ func (w *twin) next() (Event, bool) {
 	return e, true
 }
 
+func byArg(events iter.Seq[Event]) []Event {
+	return slices.SortedFunc(events, func(a, b Event) int { return cmp.Compare(a.Arg, b.Arg) })
+}
+
 // TestEngineEqualsTwin drives both with the same random operations, growing
 // and shrinking between no and some hundred events, with many equal times.
 func TestEngineEqualsTwin(t *testing.T) {
@@ -60,6 +66,9 @@ func TestEngineEqualsTwin(t *testing.T) {
 			}
 			if e.Len() != len(w.pending) || e.Now() != w.now {
 				t.Fatalf("seed %d, step %d: %d pending at %v; the twin has %d at %v", seed, step, e.Len(), e.Now(), len(w.pending), w.now)
+			}
+			if step%100 == 0 && !slices.Equal(byArg(e.Pending), byArg(slices.Values(w.pending))) {
+				t.Fatalf("seed %d, step %d: other events are pending than the twin has", seed, step)
 			}
 			due, ok := e.PeekTime()
 			if ok != (len(w.pending) > 0) || ok && due != w.pending[0].At || !ok && due != Never {
@@ -104,38 +113,6 @@ func started(n int) Engine {
 		e.Schedule(Time(i%7), 1, Entity(i), int64(i)*0x9E3779B9)
 	}
 	return e
-}
-
-func TestForkContinuesAlike(t *testing.T) {
-	e := started(100)
-	churn(&e, 999)
-	e.Next()            // a fork may come between an event and what it schedules
-	dst := started(300) // its memory is reused, its content must not shine through
-	churn(&dst, 50)
-	e.CopyTo(&dst)
-	var fresh Engine
-	e.CopyTo(&fresh)
-	churn(&e, 1000)
-	if dst.Fired() != 1000 || fresh.Fired() != 1000 {
-		t.Fatalf("running the original moved its forks: %d and %d events", dst.Fired(), fresh.Fired())
-	}
-	churn(&dst, 1000)
-	churn(&fresh, 1000)
-	for _, fork := range []*Engine{&dst, &fresh} {
-		if fork.Fingerprint() != e.Fingerprint() || fork.Now() != e.Now() || fork.Fired() != e.Fired() || fork.Len() != e.Len() {
-			t.Errorf("fork: %x at %v after %d; original: %x at %v after %d",
-				fork.Fingerprint(), fork.Now(), fork.Fired(), e.Fingerprint(), e.Now(), e.Fired())
-		}
-	}
-	churn(&dst, 1)
-	if dst.Fingerprint() == e.Fingerprint() {
-		t.Error("a further event left the fingerprint unchanged")
-	}
-	e.CopyTo(&e)
-	churn(&e, 1)
-	if dst.Fingerprint() != e.Fingerprint() {
-		t.Error("a copy to itself changed the engine")
-	}
 }
 
 func TestResetStartsAnew(t *testing.T) {
@@ -225,21 +202,16 @@ func TestPanics(t *testing.T) {
 }
 
 // TestNoAllocations: an event costs no allocation once the queue has had its
-// size, neither does a fork into memory that was used before.
+// size.
 func TestNoAllocations(t *testing.T) {
 	e := started(1000)
 	if n := testing.AllocsPerRun(10, func() { churn(&e, 10_000) }); n != 0 {
 		t.Errorf("10,000 events cost %g allocations", n)
 	}
-	var fork Engine
-	e.CopyTo(&fork)
-	if n := testing.AllocsPerRun(10, func() { e.CopyTo(&fork) }); n != 0 {
-		t.Errorf("a fork costs %g allocations", n)
-	}
 	if n := testing.AllocsPerRun(10, func() {
-		fork.Reset()
+		e.Reset()
 		for i := range 1000 {
-			fork.Schedule(Time(i), 1, 0, 0)
+			e.Schedule(Time(i), 1, 0, 0)
 		}
 	}); n != 0 {
 		t.Errorf("a run after Reset costs %g allocations", n)

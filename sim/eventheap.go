@@ -43,6 +43,10 @@ type payload struct {
 	kind   Kind
 }
 
+func (p *payload) event(k key) Event {
+	return Event{At: Time(k.at), Kind: p.kind, Entity: p.entity, Arg: p.arg}
+}
+
 // before is 1 if a fires before b, else 0: a comparison of 128-bit numbers by
 // the borrow of their difference. It has no branch, which a processor would
 // guess wrong half of the time.
@@ -77,13 +81,6 @@ func (h *eventHeap) closeHole() {
 	if last > root {
 		sink(h.keys, x)
 	}
-}
-
-// first is the earliest event of a settled heap that is not empty.
-func (h *eventHeap) first() Event {
-	k := h.keys[root]
-	p := &h.slab[k.slot()]
-	return Event{At: Time(k.at), Kind: p.kind, Entity: p.entity, Arg: p.arg}
 }
 
 func (k key) slot() uint64 { return k.rank & (maxPending - 1) }
@@ -135,8 +132,8 @@ func rise(keys []key, x key) {
 
 // pop removes the earliest event of a settled heap that is not empty.
 func (h *eventHeap) pop() Event {
-	event := h.first()
 	slot := h.keys[root].slot()
+	event := h.slab[slot].event(h.keys[root])
 	h.slab[slot].arg = int64(h.free)
 	h.free = int32(slot) + 1
 	h.hole = true
@@ -177,11 +174,4 @@ func sink(keys []key, x key) {
 // reset empties the heap and keeps its memory.
 func (h *eventHeap) reset() {
 	*h = eventHeap{keys: h.keys[:min(root, len(h.keys))], slab: h.slab[:0]}
-}
-
-// copyTo makes dst a copy that shares no memory, in dst's memory where it fits.
-func (h *eventHeap) copyTo(dst *eventHeap) {
-	keys, slab := append(dst.keys[:0], h.keys...), append(dst.slab[:0], h.slab...)
-	*dst = *h
-	dst.keys, dst.slab = keys, slab
 }

@@ -60,7 +60,7 @@ func (q *eventQueue) pop() (Event, bool) {
 	}
 	q.count--
 	x := &q.soon[q.count]
-	return Event{At: Time(x.at), Kind: x.kind, Entity: x.entity, Arg: x.arg}, true
+	return x.event(x.key), true
 }
 
 // peek is the instant of the earliest event; Never if there is none.

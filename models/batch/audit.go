@@ -4,7 +4,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/sim"
 )
 
 // checks is what the invariants remember between two looks.
@@ -15,7 +14,6 @@ type checks struct {
 	turn    int64        // of the position that is compared beside the last one
 	claimed []int64      // by a group's flat partition: the last look that found it with a consumer
 	look    int64        // number of the look at a group's members
-	engine  sim.Engine   // a copy of the queue, for the end of a run
 	used    []bool       // messages that something refers to, at the end of a run
 }
 

@@ -79,13 +79,7 @@ func (w *audit) use(id msgID) {
 // useEvents marks what events carry: those to come, and those that wait for a
 // frozen process.
 func (w *audit) useEvents() {
-	e := &w.observed.checks.engine
-	w.engine.CopyTo(e)
-	for {
-		event, some := e.Next()
-		if !some {
-			break
-		}
+	for event := range w.engine.Pending {
 		w.useEvent(&event)
 	}
 	for n := range w.processes {

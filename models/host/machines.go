@@ -111,15 +111,6 @@ func (m *Machines) SetFlusher(b int, phase time.Duration) {
 	m.disks[m.brokers[b].disk].nextWake = sim.Time(phase)
 }
 
-// CopyTo makes dst an independent copy of m, reusing dst's memory.
-func (m *Machines) CopyTo(dst *Machines) {
-	dst.brokers = append(dst.brokers[:0], m.brokers...)
-	dst.pools = append(dst.pools[:0], m.pools...)
-	dst.clients = append(dst.clients[:0], m.clients...)
-	dst.links = append(dst.links[:0], m.links...)
-	dst.disks = append(dst.disks[:0], m.disks...)
-}
-
 // Hardware is the profile of broker b; it must not be changed.
 func (m *Machines) Hardware(b int) *scenarios.Hardware { return &m.brokers[b].hardware }
 
@@ -220,12 +211,6 @@ func (m *Machines) Fsync(now sim.Time, b int, bytes unit.Bytes, z float64) (done
 func (m *Machines) Sync(now sim.Time, b int, z float64) (done sim.Time) {
 	x := &m.brokers[b]
 	return m.Fsync(now, b, m.disks[x.disk].Dirty(now, x.stream), z)
-}
-
-// Wakeup is how long a waiting thread of broker b takes to begin work that is
-// ready; z is a standard normal draw.
-func (m *Machines) Wakeup(b int, z float64) time.Duration {
-	return Delay(m.brokers[b].hardware.Wakeup, z)
 }
 
 // Cached reports whether broker b has position, counted as Appended counts, in memory (Disk.Cached).

@@ -103,9 +103,8 @@ func TestRequestCost(t *testing.T) {
 	}
 	m.ServeIO(second, 0, time.Second)
 	m.ServeIO(second, 0, time.Second)
-	r, share := m.Usage(2*second, 0).Busiest(idle)
-	if r != CPU || math.Abs(share-1) > 1e-9 {
-		t.Errorf("busiest resource: %v at %g, want the cpu at 1", r, share)
+	if got := m.Usage(2*second, 0).Utilization(CPU, idle); math.Abs(got-1) > 1e-9 {
+		t.Errorf("utilization of a saturated machine: %g, want 1", got)
 	}
 }
 
@@ -136,26 +135,8 @@ func TestUsageCountsBytes(t *testing.T) {
 	}
 }
 
-func TestCopyForks(t *testing.T) {
-	var fork Machines
-	m := NewMachines(laptop())
-	m.Append(0, 0, unit.MB)
-	m.CopyTo(&fork)
-	m.Append(1, 0, unit.MB)
-	m.ServeIO(1, 0, time.Second)
-	if fork.Appended(0) != unit.MB || fork.Usage(2*second, 0).Busy[CPU] != 0 {
-		t.Error("what happens to the original shows in the fork")
-	}
-	fork.Append(3*second, 0, 5)
-	if m.Appended(0) != 2*unit.MB {
-		t.Error("what happens to the fork shows in the original")
-	}
-}
-
 func TestNoAllocations(t *testing.T) {
 	m := NewMachines(laptop())
-	var fork Machines
-	m.CopyTo(&fork)
 	now := sim.Time(0)
 	if got := testing.AllocsPerRun(1000, func() {
 		now += sim.Time(time.Millisecond)
@@ -170,7 +151,6 @@ func TestNoAllocations(t *testing.T) {
 		m.Read(now, 1, unit.MB)
 		m.SyncedUpTo(now, 2)
 		m.Usage(now, 1)
-		m.CopyTo(&fork)
 	}); got != 0 {
 		t.Errorf("%g allocations a request, want none", got)
 	}

@@ -69,15 +69,3 @@ func (u Usage) Utilization(r Resource, earlier Usage) float64 {
 	}
 	return float64(u.Busy[r]-earlier.Busy[r]) / float64(u.At.Sub(earlier.At))
 }
-
-// Busiest is the resource that was busy most of the time since earlier, the
-// first of equals, and that share.
-func (u Usage) Busiest(earlier Usage) (Resource, float64) {
-	best, most := CPU, u.Utilization(CPU, earlier)
-	for r := CPU + 1; r < resources; r++ {
-		if share := u.Utilization(r, earlier); share > most {
-			best, most = r, share
-		}
-	}
-	return best, most
-}

@@ -5,7 +5,7 @@
 // appends small effect values to a slice that the caller owns. The batch plane turns
 // effects into events and feeds what happened back in; days drive the same machines.
 //
-// State is flat, integer ids into slices, so that a copy is a fork. Replica sets are
+// State is flat: integer ids into slices. Replica sets are
 // bit masks over the assignment order of a partition (ReplicaSet), which is also the
 // order in which Kafka elects.
 //

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"math"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -93,16 +92,4 @@ func (v *Volume) sustained(size unit.Bytes) unit.ByteRate {
 // iops is what a gp2 volume earns: 3 a GiB, at least 100 (Amazon EC2 user guide).
 func (v *Volume) iops(size unit.Bytes) float64 {
 	return max(100, v.IOPSPerGiB*float64(size)/float64(unit.GiB))
-}
-
-// Burst is how long a full bucket of 5.4 million credits lasts at 3000 operations a second;
-// Forever where the volume does not live on credit.
-//
-// Source: Amazon EC2 user guide, "I/O credits and burst performance".
-func (v *Volume) Burst(size unit.Bytes) time.Duration {
-	earned := v.iops(size)
-	if v.IOPSPerGiB == 0 || earned >= 3000 {
-		return scenarios.Forever
-	}
-	return time.Duration(math.Round(5.4e6 / (3000 - earned) * float64(time.Second)))
 }

@@ -28,7 +28,7 @@ func TestPublishedCases(t *testing.T) {
 	transfer := &Demand{In: 300 * mib, Mean: 1, Copies: 3, Groups: 2, Zones: 3}
 	consumers := &Demand{In: 1e9, Record: 1000, Groups: 1, Member: 2.5e6, Away: 10 * time.Minute, Level: 30 * time.Minute}
 	documented := &MSKDemand{In: 500 * mib, Out: 1000 * mib, Tiered: true}
-	m5, gp2 := Broker{Write: 1e12, Network: 93.75 * mb}, Volume{IOPSPerGiB: 3}
+	m5 := Broker{Write: 1e12, Network: 93.75 * mb}
 	for _, c := range []struct {
 		what      string
 		got, want float64
@@ -78,9 +78,6 @@ func TestPublishedCases(t *testing.T) {
 		{"for 93.7 MB/s with a group", float64(Guide(&m5, &Demand{In: 93.7 * mb, Copies: 3, Groups: 1})), 3, 0},
 		{"for 70.3 MB/s with two", float64(Guide(&m5, &Demand{In: 70.3 * mb, Copies: 3, Groups: 2})), 3, 0},
 		{"for 70.4 MB/s with two", float64(Guide(&m5, &Demand{In: 70.4 * mb, Copies: 3, Groups: 2})), 4, 0},
-
-		// Amazon EC2 user guide: 5.4 million credits at 3000 operations a second.
-		{"burst of a gp2 of 500 GiB, s", gp2.Burst(500 * unit.GiB).Seconds(), 3600, 0},
 	} {
 		if math.Abs(c.got-c.want) > c.within*c.want {
 			t.Errorf("%s: %g, want %g", c.what, c.got, c.want)
@@ -178,16 +175,6 @@ func TestTrafficIsThatOfRedpandasTable(t *testing.T) {
 			if rounded := 5 * unit.ByteRate(math.Round(float64(got.is/mb)/5)); rounded != got.want {
 				t.Errorf("%d nodes: %v MB/s, want %v", c.nodes, got.is/mb, got.want)
 			}
-		}
-	}
-}
-
-// TestBurstIsForeverWhereVolumesLiveOnNoCredit: gp3, and gp2 from 1000 GiB on.
-func TestBurstIsForeverWhereVolumesLiveOnNoCredit(t *testing.T) {
-	t.Parallel()
-	for _, v := range []Volume{{}, {IOPSPerGiB: 3}} {
-		if got := v.Burst(unit.TiB); got != scenarios.Forever {
-			t.Errorf("%+v bursts for %v", v, got)
 		}
 	}
 }

@@ -4,7 +4,6 @@ package controller
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -104,8 +103,8 @@ type Controller struct {
 	leaderless partitionSet
 	imbalanced partitionSet // not led by their preferred replica
 
-	assignments [][]kafka.BrokerID     // by partition; never changes, shared by forks
-	hosted      [][]replicaOf          // by broker; never changes, shared by forks
+	assignments [][]kafka.BrokerID     // by partition; never changes
+	hosted      [][]replicaOf          // by broker; never changes
 	orders      [][]kafka.ReplicaIndex // by partition, of those that were reassigned; nil: none was
 }
 
@@ -165,18 +164,6 @@ func (c *Controller) create(p kafka.PartitionID, info *PartitionInfo) {
 	c.broker(info.Replicas[0]).leads++
 }
 
-// CopyTo makes dst the same controller as c, independent of it. It reuses what
-// dst holds; a zero Controller will do.
-func (c *Controller) CopyTo(dst *Controller) {
-	dst.config, dst.offset = c.config, c.offset
-	dst.brokers = append(dst.brokers[:0], c.brokers...)
-	dst.partitions = append(dst.partitions[:0], c.partitions...)
-	dst.settings = append(dst.settings[:0], c.settings...)
-	dst.leaderless = append(dst.leaderless[:0], c.leaderless...)
-	dst.imbalanced = append(dst.imbalanced[:0], c.imbalanced...)
-	dst.assignments, dst.hosted, dst.orders = c.assignments, c.hosted, slices.Clone(c.orders)
-}
-
 // Partition returns the state of p.
 func (c *Controller) Partition(p kafka.PartitionID) kafka.PartitionState { return c.partitions[p] }
 
@@ -195,12 +182,6 @@ func (c *Controller) Assignment(p kafka.PartitionID) []kafka.BrokerID { return c
 // factor (getTopicEffectiveMinIsr; KAFKA-15583).
 func (c *Controller) EffectiveMinISR(p kafka.PartitionID) int {
 	return scenarios.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-c.partitions[p].Absent.Len())
-}
-
-// Leaderless says whether any partition has no leader.
-func (c *Controller) Leaderless() bool {
-	_, some := c.leaderless.next(0)
-	return some
 }
 
 // broker returns the record of b.

@@ -2,7 +2,6 @@ package controller
 
 import (
 	"math/rand/v2"
-	"reflect"
 	"testing"
 	"time"
 
@@ -322,28 +321,6 @@ func TestControllerInvariants(t *testing.T) {
 		for range 500 {
 			s.step()
 		}
-	}
-}
-
-// A fork goes its own way and leaves the original as it was.
-func TestControllerCopy(t *testing.T) {
-	c := New(testConfig(true), 3, []PartitionInfo{
-		{Replicas: []kafka.BrokerID{1, 2, 3}, MinInsyncReplicas: 2},
-		{Replicas: []kafka.BrokerID{2, 3, 1}, MinInsyncReplicas: 2},
-	})
-	var before, fork Controller
-	c.CopyTo(&before)
-	c.CopyTo(&fork)
-	if _, out := fork.FenceStale(sim.Time(0).Add(time.Minute), nil); len(out) == 0 {
-		t.Fatal("the fork fenced nobody")
-	}
-	fork.SetTopicConfig(PartitionRange{0, 2}, TopicConfig{MinInsyncReplicas: 1}, nil)
-	if !reflect.DeepEqual(c, &before) {
-		t.Error("a change of the fork changed the original")
-	}
-	c.CopyTo(&fork)
-	if !reflect.DeepEqual(c, &fork) {
-		t.Error("the copy differs")
 	}
 }
 

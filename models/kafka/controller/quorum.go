@@ -120,13 +120,6 @@ func NewQuorum(config QuorumConfig, voters []kafka.BrokerID) *Quorum {
 	return q
 }
 
-// CopyTo makes dst the same quorum as q, independent of it.
-func (q *Quorum) CopyTo(dst *Quorum) {
-	voters := append(dst.voters[:0], q.voters...)
-	*dst = *q
-	dst.voters = voters
-}
-
 // Active is the active controller, one that can commit records; false when there
 // is none.
 func (q *Quorum) Active() (kafka.BrokerID, bool) {

@@ -161,16 +161,3 @@ func TestQuorumFailoverOfThree(t *testing.T) {
 		t.Errorf("active after %.3f s in the mean", mean)
 	}
 }
-
-func TestQuorumCopy(t *testing.T) {
-	q := NewQuorum(DefaultQuorumConfig(), []kafka.BrokerID{1, 2, 3})
-	var fork Quorum
-	q.CopyTo(&fork)
-	effect := fork.VoterDown(0, 1, VoterCrashed, &QuorumDraws{})
-	if _, ok := fork.Elected(effect.At); !ok {
-		t.Error("the fork elects nobody")
-	}
-	if id, ok := q.Active(); !ok || id != 1 {
-		t.Errorf("the original is led by %d, %t", id, ok)
-	}
-}

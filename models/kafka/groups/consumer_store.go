@@ -96,12 +96,3 @@ func (g *Group) Settle(members []*Member) {
 		m.place = &Assignment{place}
 	}
 }
-
-func (c *consumerGroup) clone() consumerGroup {
-	copied := *c
-	copied.members = slices.Clone(c.members)
-	copied.owners = slices.Clone(c.owners)
-	copied.storing = slices.Clone(c.storing)
-	copied.stored.members = slices.Clone(c.stored.members)
-	return copied
-}

@@ -231,7 +231,3 @@ func (m *Member) Start(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.rejoin = true
 	return m.settle(now, out)
 }
-
-// CopyTo makes dst an independent copy of m. Values that are never changed are
-// shared.
-func (m *Member) CopyTo(dst *Member) { *dst = *m }

@@ -3,7 +3,6 @@ package groups_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -160,37 +159,6 @@ func TestGroupIsDeterministic(t *testing.T) {
 	}
 	if first, second := story(), story(); first != second {
 		t.Errorf("two runs differ:\n%s\n---\n%s", first, second)
-	}
-}
-
-// TestGroupCopies: a copy stays what it is while the original goes on.
-func TestGroupCopies(t *testing.T) {
-	for seed := range uint64(50) {
-		r := rand.New(rand.NewPCG(seed, 2))
-		b := randomBus(t, r, scenarios.Eager)
-		step := func() {
-			b.run(b.now.Add(time.Duration(r.Int64N(int64(4 * time.Second)))))
-			churn(b, r)
-		}
-		for range 20 {
-			step()
-		}
-		var group, groupAgain groups.Group
-		var member, memberAgain groups.Member
-		b.group.CopyTo(&group)
-		b.group.CopyTo(&groupAgain)
-		b.members[0].CopyTo(&member)
-		b.members[0].CopyTo(&memberAgain)
-		for range 40 {
-			step()
-		}
-		if !reflect.DeepEqual(&group, &groupAgain) || !reflect.DeepEqual(&member, &memberAgain) {
-			t.Fatalf("seed %d: a copy changed with its original", seed)
-		}
-		b.group.CopyTo(&group)
-		if !reflect.DeepEqual(b.group.Plan(), group.Plan()) || group.Members() != b.group.Members() {
-			t.Fatalf("seed %d: a copy over an older one differs from its original", seed)
-		}
 	}
 }
 

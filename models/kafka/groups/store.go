@@ -202,14 +202,3 @@ func (g *Group) forgetClassic() {
 	g.join, g.sync = noDeadline(), noDeadline()
 	g.initial, g.newMemberAdded = false, false
 }
-
-// CopyTo makes dst an independent copy of g, reusing dst's memory. Values that
-// are never changed are shared.
-func (g *Group) CopyTo(dst *Group) {
-	members, pending, storing := dst.members, dst.pending, dst.storing
-	*dst = *g
-	dst.members = append(members[:0], g.members...)
-	dst.pending = append(pending[:0], g.pending...)
-	dst.storing = append(storing[:0], g.storing...)
-	dst.consumer = g.consumer.clone()
-}

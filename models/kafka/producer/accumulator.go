@@ -113,20 +113,6 @@ func (a *accumulator) reset() {
 	a.seen = 0
 }
 
-// copyTo gives dst, which has a's numbers already, lists of its own, in the memory of old.
-func (a *accumulator) copyTo(dst, old *accumulator) {
-	dst.partitions = append(old.partitions[:0], a.partitions...)
-	dst.active = append(old.active[:0], a.active...)
-	dst.ready = append(old.ready[:0], a.ready...)
-	dst.backingOff = append(old.backingOff[:0], a.backingOff...)
-	dst.leaderless = append(old.leaderless[:0], a.leaderless...)
-	dst.every = append(old.every[:0], a.every...)
-	dst.led = append(old.led[:0], a.led...)
-	dst.dirty = append(old.dirty[:0], a.dirty...)
-	dst.batches = append(old.batches[:0], a.batches...)
-	dst.limbo = append(old.limbo[:0], a.limbo...)
-}
-
 // append adds r to b.
 func (a *accumulator) append(b BatchID, r Record) (previous int32) {
 	batch := &a.batches[b]

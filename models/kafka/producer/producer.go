@@ -64,13 +64,11 @@ type Options struct {
 // start, as an epoch bump needs none), transactions, whose ends the caller knows, closing
 // idle connections.
 //
-// A Producer is flat: CopyTo forks it.
-//
 // Sources: clients/.../producer/internals/{RecordAccumulator, Sender,
 // BuiltInPartitioner, TransactionManager}.java, NetworkClient.java,
 // Metadata.java; franz-go pkg/kgo/{sink, producer, metadata, partitioner}.go.
 type Producer struct {
-	config      *scenarios.ProducerConfig // never changed, so that forks and parts share it
+	config      *scenarios.ProducerConfig // never changed, so that its parts share it
 	client      scenarios.Client
 	partitioner scenarios.Partitioner
 	rng         rng.Stream
@@ -120,17 +118,6 @@ func (p *Producer) reset(id int64) {
 	p.metadata = producerMetadata{}
 	p.sticky = stickyPartition{partition: AnyPartition}
 	p.wake = sim.Never
-}
-
-// CopyTo makes dst a fork of p that shares nothing with it that changes, reusing what dst
-// has.
-func (p *Producer) CopyTo(dst *Producer) {
-	old := *dst
-	*dst = *p
-	p.acc.copyTo(&dst.acc, &old.acc)
-	dst.connections.brokers = append(old.connections.brokers[:0], p.connections.brokers...)
-	dst.connections.requests = append(old.connections.requests[:0], p.connections.requests...)
-	dst.waiting.items = append(old.waiting.items[:0], p.waiting.items...)
 }
 
 // Start begins the client's life: it asks for metadata.
