@@ -46,14 +46,15 @@ func (w *logs) onRetention(now sim.Time, b nodeID) {
 // (UnifiedLog.deletableSegments, deleteSegments). retention.bytes spares it unless it is
 // 0: what would be left must still be as large.
 func (w *logs) retain(now sim.Time, rep *replica, config *scenarios.TopicConfig) {
-	for {
-		n, bytes, newest := w.firstSegment(rep, config)
-		if n == 0 {
-			return
-		}
+	goes := func(bytes int64, newest sim.Time) bool {
 		old := config.RetentionTime != scenarios.Forever && now.Sub(newest) > config.RetentionTime
 		large := config.RetentionBytes != scenarios.Unbounded && rep.log.bytes-bytes >= config.RetentionBytes
-		if !old && !large {
+		return old || large
+	}
+	// Where the first batch stays its segment does, and need not be measured.
+	for len(rep.log.entries) > 0 && goes(0, w.madeAt(&w.batches[rep.log.entries[0].batch])) {
+		n, bytes, newest := w.firstSegment(rep, config)
+		if n == 0 || !goes(bytes, newest) {
 			return
 		}
 		w.retire(rep, n, bytes)
