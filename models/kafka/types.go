@@ -5,9 +5,8 @@
 // appends small effect values to a slice that the caller owns. The batch plane turns
 // effects into events and feeds what happened back in; days drive the same machines.
 //
-// State is flat: integer ids into slices. Replica sets are
-// bit masks over the assignment order of a partition (ReplicaSet), which is also the
-// order in which Kafka elects.
+// State is flat: integer ids into slices. Replica sets are bit masks over the assignment
+// order of a partition (ReplicaSet), which is also the order in which Kafka elects.
 //
 // README.md has the rules with their sources, and comments cite its sections, as in
 // kafka.md A.8. Files are named as in Kafka 4.3.1's tree (metadata/, core/, server/,
