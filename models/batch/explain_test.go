@@ -50,6 +50,19 @@ func TestWhatTheLedgerCountsCanBeExplained(t *testing.T) {
 	}
 }
 
+// TestACopyThatIsGivenUpIsNoLoss: its member reads the record again, and the ledger counts that alone.
+func TestACopyThatIsGivenUpIsNoLoss(t *testing.T) {
+	t.Parallel()
+	text, _ := swarmScenario(1210)
+	_, rep, s := followed(t, parse(t, text), 0)
+	if !slices.ContainsFunc(s.Records, func(r story.Record) bool { return r.End == story.LostExpired && s.Producers[r.Producer].OfMember }) {
+		t.Fatal("no member gives a record up: another scenario is needed")
+	}
+	if telling, found := explain.Tell(s, "records.lost.expired"); found {
+		t.Errorf("the ledger counts %g, and it is told: %s", outcome{t, rep}.value("records.lost.expired"), telling.Title)
+	}
+}
+
 // timesTold is how often a metric was explained.
 func timesTold(told map[string]int, metric string) int {
 	n := 0
@@ -102,8 +115,8 @@ func checkTelling(t *testing.T, seed uint64, s *story.Story, rep result.Replicat
 		fail("nobody is elected")
 	case (x.Class == "machine loss") && !says("this one among them") && !says("this record"):
 		fail("no log loses the record")
-	case x.Class == "silent leader" && !says("is frozen"):
-		fail("no broker is frozen")
+	case x.Class == "silent leader" && !says("is paused"):
+		fail("no broker is paused")
 	case x.Class == "network" && !says("the network is cut") && !says("packets"):
 		fail("nothing is cut")
 	case x.Class == "dead leader" && !says("is killed") && !says("is lost") && !says("has stopped"):

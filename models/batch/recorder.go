@@ -88,7 +88,8 @@ func (r *recorder) begin(w *world) {
 		r.Partitions = append(r.Partitions, entry)
 	}
 	for i := range p.producers {
-		r.Producers = append(r.Producers, story.Producer{Spec: int32(p.producers[i].producer), Instance: int32(p.producers[i].instance)})
+		x := &p.producers[i]
+		r.Producers = append(r.Producers, story.Producer{Spec: int32(x.producer), Instance: int32(x.instance), OfMember: x.producer >= p.own})
 	}
 	for i := range p.members {
 		r.Members = append(r.Members, story.Member{Group: int32(p.members[i].group), Number: int32(p.members[i].member)})

@@ -160,11 +160,12 @@ func (t *teller) order() {
 	t.told.Steps = kept
 }
 
-// first is the first record with an end, and how many there are; -1 for none.
+// first is the first record with an end, and how many there are; -1 for none. What a group
+// writes, a copy or a retry, does not count: the ledger has the record that it stands for.
 func (t *teller) first(end story.End) (id int32, count int) {
 	id = -1
 	for i := range t.Records {
-		if t.Records[i].End != end {
+		if t.Records[i].End != end || t.Producers[t.Records[i].Producer].OfMember {
 			continue
 		}
 		if id < 0 {

@@ -30,6 +30,7 @@ type Partition struct {
 type Producer struct {
 	Spec     int32 // index in Spec.Producers
 	Instance int32 // from 0
+	OfMember bool  // it writes what a member of a group has read
 }
 
 // A Member is one member of a group.
