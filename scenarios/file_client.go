@@ -48,6 +48,7 @@ type fileProducer struct {
 	standby              value[fileStandby]
 	instances            value[int]
 	fileLoad
+	compression     value[float64]
 	arrivals        value[Arrivals]
 	keyless         value[bool]
 	keys            value[fileKeys]
@@ -67,7 +68,8 @@ func producerShape(f *fileProducer) shape {
 		{"standby", "where new records go while nothing is acknowledged, as in {topic: events, after: 30 s, back: 10 min}", false, mapForm(&f.standby, standbyShape)},
 		{"instances", "how many equal clients share the rate; 1", false, wholeForm(&f.instances, 1, maxClients)},
 		{"rate", "of all instances together, as in 2000/s for records or 60 MB/s for their bytes, or a curve", f.paced, f.rateForm()},
-		{"record_size", "of a record on the wire, as in 1 KiB, or {mean: 1 KiB, p99: 8 KiB}", f.offers, f.sizeForm()},
+		{"record_size", "of a serialized record before compression, as in 1 KiB, or {mean: 1 KiB, p99: 8 KiB}; rates in bytes are also before compression", f.offers, f.sizeForm()},
+		{"compression_ratio", compressionRatioDoc, false, numberForm(&f.compression, 1, maxCompressionRatio)},
 		{"arrivals", "how records are spread over time; after_ack: each instance sends the next one when the last is acknowledged, at rate at most; poisson", false, wordForm(&f.arrivals,
 			word[Arrivals]{"poisson", Poisson}, word[Arrivals]{"even", Even}, word[Arrivals]{"after_ack", AfterAck})},
 		{"keys", "none, or as in {count: 10000, skew: 0.9}; none", false, eitherForm{

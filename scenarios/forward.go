@@ -48,7 +48,7 @@ func (s *resolver) writersOf(g *Group, f *fileConsumer) {
 func (s *resolver) writer(g *Group, f *fileConsumer, topic int) *Producer {
 	p := &Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: Poisson, Partitioner: DefaultPartitioner}
 	said := s.writerNamed(g.Name, "group "+g.Name+" writes the records that it reads, so its producer has only a client, settings and transactions",
-		"client", "config", "client_options", "transactions", "user")
+		"client", "config", "client_options", "transactions", "user", "compression_ratio")
 	p.Client = said.is.client.or(g.Client)
 	own := *said
 	own.is.name.is = g.Name

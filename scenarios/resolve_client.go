@@ -63,6 +63,7 @@ func (s *resolver) producerConfig(p *Producer, v *value[fileProducer]) bool {
 	settings := s.transactional(f)
 	p.Settings, p.Options, p.Others = settings, f.options.is, f.config.node.rest()
 	p.Config, problems = decodeProducerConfig(p.Client, settings, f.options.is)
+	s.compression(p, f)
 	s.quota(&p.Config.Quota, "producer "+p.Name, &f.user)
 	if p.Config.Transactional {
 		p.CommitEvery = f.transactions.is.every.or(defaultCommitEvery)

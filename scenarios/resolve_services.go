@@ -79,7 +79,7 @@ func (s *resolver) publisher(v *Service, of *value[fileService]) *int {
 		return nil
 	}
 	said := *s.writerNamed(v.Name, "service "+v.Name+" gives its producer the records, so that has only a client, settings, transactions, keys and a partitioner",
-		"client", "config", "client_options", "transactions", "keys", "partitioner", "user")
+		"client", "config", "client_options", "transactions", "keys", "partitioner", "user", "compression_ratio")
 	p := Producer{
 		Name: v.Name, Topic: to, Instances: v.Instances, Arrivals: Published, Client: said.is.client.or(Java), Partitioner: said.is.partitioner.or(DefaultPartitioner),
 		Rate: Curve{Shape: ConstantRate, Weekend: 1}, RecordSize: oneSize(usualRequest), Keys: Keys{Count: said.is.keys.is.count.is, Skew: said.is.keys.is.skew.is},

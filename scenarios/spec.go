@@ -187,6 +187,7 @@ type Producer struct {
 	Client      Client
 	Partitioner Partitioner
 	Config      ProducerConfig
+	Compression Compression   `json:"-"`          // for reports; the models use Config.CompressionRatio
 	CommitEvery time.Duration `json:",omitempty"` // of a transactional one: how long its transactions last
 	Settings    []Setting     `json:",omitempty"` // Config as written, for real clients; not part of the hash
 	Options     []Setting     `json:",omitempty"` // client_options as written; not part of the hash
