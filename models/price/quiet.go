@@ -107,6 +107,9 @@ func watch(ctx context.Context, runner *batch.Runner, i int) (quietRun, error) {
 
 // quietOf puts the runs of a slice together.
 func quietOf(spec *scenarios.Spec, runs []quietRun) *Quiet {
+	for i := range runs { // clients use only the first topic; a second one is the data that a reassignment copies
+		runs[i].underWay = runs[i].underWay[:spec.Topics[0].Partitions]
+	}
 	q := &Quiet{Tail: lawOf(runs, func(u *batch.UnderWay) []batch.Stage { return u.Alone })}
 	for i := range spec.Producers {
 		q.Produce = append(q.Produce, pooled(runs, "produce.latency"+tally.Label("producer", spec.Producers[i].Name)))
