@@ -144,7 +144,7 @@ linters:
         tidy:
           list-mode: original
           files: ["**/internal/**/*.go"]
-          allow: [$gostd, github.com/kafkasim/kafkasim]
+          allow: [$gostd, github.com/kafkasim/kafkasim, github.com/goccy/go-yaml]
         # The program builds on macOS too, where only real Kafka lacks something.
         linux:
           list-mode: lax

@@ -28,8 +28,8 @@ func embedded(t *testing.T, name string, sets ...string) *scenarios.Spec {
 	return parsed(t, e.Name, e.Source, sets...)
 }
 
-// parsed parses a scenario, with overrides as of --set.
-func parsed(t *testing.T, name string, source []byte, sets ...string) *scenarios.Spec {
+// overridesOf parses arguments of --set.
+func overridesOf(t *testing.T, sets []string) []scenarios.Override {
 	t.Helper()
 	overrides := make([]scenarios.Override, 0, len(sets))
 	for _, text := range sets {
@@ -39,7 +39,13 @@ func parsed(t *testing.T, name string, source []byte, sets ...string) *scenarios
 		}
 		overrides = append(overrides, o)
 	}
-	spec, problems := scenarios.Parse(name, source, overrides)
+	return overrides
+}
+
+// parsed parses a scenario, with overrides as of --set.
+func parsed(t *testing.T, name string, source []byte, sets ...string) *scenarios.Spec {
+	t.Helper()
+	spec, problems := scenarios.Parse(name, source, overridesOf(t, sets))
 	for _, p := range problems {
 		t.Errorf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Message)
 	}
