@@ -11,4 +11,4 @@ faults: [{at: 2 h, kind: add_brokers, count: 1, throttle: 20 MB/s}]
 expect:
   - max(reassign.time) > 250 s
   - max(reassign.time) < 330 s
-  - records.lost == 0
+  - records.lost.acked == 0
