@@ -59,7 +59,7 @@ func (g *Group) processor() {
 	if requests == 0 || !slices.Contains(g.Autoscaler.Metrics(), "cpu") {
 		return
 	}
-	uses := float64(max(1, g.Processing.Threads))
+	uses := float64(max(1, g.Processing.Threads) * g.PerPod())
 	if limits > 0 {
 		uses = min(uses, limits)
 	}

@@ -31,8 +31,8 @@ func (s *resolver) warnOfDeploy(f *Fault, at place) {
 	}
 	g := &s.spec.Groups[f.Target.Group]
 	left := s.spec.Duration - f.At
-	if each := f.Duration + g.Startup + f.Pause; float64(g.Members)*each.Seconds() > left.Seconds() {
+	if each := f.Duration + g.Startup + f.Pause; float64(g.Pods())*each.Seconds() > left.Seconds() {
 		s.warn(at, "%s restart for %s each, one after the other, and the scenario ends after %s; begin earlier, or make pause or startup shorter",
-			count(g.Members, "member"), spellDuration(each.Round(time.Millisecond)), spellDuration(left))
+			g.Size(g.Pods()), spellDuration(each.Round(time.Millisecond)), spellDuration(left))
 	}
 }

@@ -140,7 +140,7 @@ type fileConsumer struct {
 	alike
 	group, cluster, user value[string]
 	topics               value[[]value[string]]
-	members              value[int]
+	members, concurrency value[int]
 	protocol             value[Protocol]
 	processing           value[fileProcessing]
 	framework            value[bool] // its settings are in config by then
@@ -161,7 +161,8 @@ func consumerShape(f *fileConsumer) shape {
 		countField(&f.alike, "groups"),
 		{"cluster", "which of clusters the topics are in, if several have such topics", false, nameForm(&f.cluster)},
 		{"topics", "what it reads, as in [events]", true, listForm(&f.topics, maxTopics, referenceForm)},
-		{"members", "how many members it has; with an autoscaler, at the start", false, wholeForm(&f.members, 1, maxClients)},
+		{"members", "how many members it has; with an autoscaler, at the start; beside concurrency, how many pods", false, wholeForm(&f.members, 1, maxClients)},
+		{"concurrency", "how many members each pod runs; members, the autoscaler and nodes then count pods; 1", false, wholeForm(&f.concurrency, 1, maxThreads)},
 		{"protocol", "how it rebalances; cooperative for franz-go, eager for java", false, wordForm(&f.protocol,
 			word[Protocol]{"eager", Eager}, word[Protocol]{"cooperative", Cooperative}, word[Protocol]{"consumer", ConsumerProtocol})},
 		{"processing", "the work on a record, as in {time: 0.5 ms, distribution: exponential, threads: 1}", true, mapForm(&f.processing, processingShape)},

@@ -28,11 +28,12 @@ type row struct {
 
 // What a row may have in the place of a name of Kafka.
 const (
-	idle    = "-"       // it changes no answer
-	members = "members" // how many members a process has, or the group
-	topicOf = "topic"   // of a channel
-	viaOf   = "via"     // of a channel: what carries its records, Kafka or something else
-	beyond  = "!"       // it is not modelled; what follows says what it does
+	idle        = "-"           // it changes no answer
+	members     = "members"     // how many members the group has
+	concurrency = "concurrency" // how many members each process has
+	topicOf     = "topic"       // of a channel
+	viaOf       = "via"         // of a channel: what carries its records, Kafka or something else
+	beyond      = "!"           // it is not modelled; what follows says what it does
 	// nameless: the framework has no such name, and an application goes on without it. What follows
 	// is the name that it has, or where it takes Kafka's own.
 	nameless = "?"

@@ -81,7 +81,7 @@ func springRows() []row {
 		row{"spring.kafka.listener.ack-mode=count", consumerPlace, byItself},
 		row{"spring.kafka.listener.ack-mode=count_time", consumerPlace, byItself},
 		row{"spring.kafka.listener.idle-between-polls", consumerPlace, beyond + "a listener rests between two polls"},
-		row{"spring.kafka.listener.concurrency", consumerPlace, members},
+		row{"spring.kafka.listener.concurrency", consumerPlace, concurrency},
 		row{"spring.kafka.properties.**", 0, ""},
 		row{"spring.kafka.producer.*", producerPlace, nameless + "spring.kafka.producer.properties."},
 		row{"spring.kafka.producer.ssl.*", producerPlace, idle},
@@ -140,8 +140,8 @@ func springCloudStream(marks ...string) framework {
 		row{binder + "transaction.producer.configuration.**", producerPlace, ""},
 		row{binder + "configuration.enable.auto.commit", consumerPlace, idle},
 		row{binder + "consumer-properties.enable.auto.commit", consumerPlace, idle},
-		row{"spring.cloud.stream.default.consumer.concurrency", consumerPlace, members},
-		row{"spring.cloud.stream.bindings.{}.consumer.concurrency", consumerPlace, members},
+		row{"spring.cloud.stream.default.consumer.concurrency", consumerPlace, concurrency},
+		row{"spring.cloud.stream.bindings.{}.consumer.concurrency", consumerPlace, concurrency},
 		row{"spring.cloud.stream.bindings.{}.destination", 0, topicOf},
 		row{"spring.cloud.stream.bindings.{}.group", 0, "group.id"},
 		row{"spring.cloud.stream.bindings.{}.binder", 0, viaOf},
@@ -178,7 +178,7 @@ func cloudStreams() framework {
 		{binder + "functions.{}.configuration.**", 0, ""},
 		{"spring.cloud.stream.kafka.streams.bindings.{}.consumer.configuration.**", consumerPlace, ""},
 		{"spring.cloud.stream.kafka.streams.bindings.{}.producer.configuration.**", producerPlace, ""},
-		{"spring.cloud.stream.bindings.{}.consumer.concurrency", consumerPlace, members},
+		{"spring.cloud.stream.bindings.{}.consumer.concurrency", consumerPlace, concurrency},
 	})
 	return f
 }
@@ -203,8 +203,8 @@ func smallRye() framework {
 			row{in + "group.id", consumerPlace, "group.id"},
 			row{out + "connector", producerPlace, viaOf},
 			row{in + "connector", consumerPlace, viaOf},
-			row{in + "partitions", consumerPlace, members},
-			row{in + "concurrency", consumerPlace, members},
+			row{in + "partitions", consumerPlace, concurrency},
+			row{in + "concurrency", consumerPlace, concurrency},
 			row{in + "commit-strategy=latest", consumerPlace, "enable.auto.commit=false"},
 			row{in + "commit-strategy=ignore", consumerPlace, beyond + "nothing is committed unless enable.auto.commit is true"},
 			row{in + "commit-strategy=checkpoint", consumerPlace, beyond + "positions are kept in a store of their own"},
@@ -292,10 +292,13 @@ func streams(begin string, marks ...string) framework {
 			row{begin + "main.consumer.**", consumerPlace, ""},
 			row{begin + "consumer.enable.auto.commit", consumerPlace, idle},
 			row{begin + "main.consumer.enable.auto.commit", consumerPlace, idle},
-			row{begin + "num.stream.threads", consumerPlace, members},
+			row{begin + "num.stream.threads", consumerPlace, concurrency},
 			row{begin + "commit.interval.ms", consumerPlace, "auto.commit.interval.ms"},
-			row{begin + "num.standby.replicas", consumerPlace, beyond + "whoever takes over has most of the state already"},
-			row{begin + "num.standby.replicas=0", consumerPlace, idle},
+			row{begin + "acceptable.recovery.lag", consumerPlace, "acceptable.recovery.lag"},
+			row{begin + "max.warmup.replicas", consumerPlace, "max.warmup.replicas"},
+			row{begin + "num.standby.replicas", consumerPlace, "num.standby.replicas"},
+			row{begin + "probing.rebalance.interval.ms", consumerPlace, "probing.rebalance.interval.ms"},
+			row{begin + "task.assignor.class", consumerPlace, beyond + "it replaces the default task assignor, which is simulated"},
 			row{begin + "processing.guarantee", consumerPlace, "processing.guarantee"},
 		),
 		defaults: []row{
@@ -306,10 +309,14 @@ func streams(begin string, marks ...string) framework {
 			{"", consumerPlace, "auto.commit.interval.ms=30000"},
 			{"", consumerPlace, "partition.assignment.strategy=cooperative-sticky"},
 			{"", consumerPlace, "internal.leave.group.on.close=false"},
+			{"", consumerPlace, "acceptable.recovery.lag=10000"},
+			{"", consumerPlace, "max.warmup.replicas=2"},
+			{"", consumerPlace, "num.standby.replicas=0"},
+			{"", consumerPlace, "probing.rebalance.interval.ms=600000"},
 		},
-		own: `acceptable.recovery.lag application. buffered.records.per.partition built.in.metrics.version cache.max.bytes.buffering client.tag.
-			default. deserialization.exception.handler dsl.store. log.summary.interval.ms max.task.idle.ms max.warmup.replicas poll.ms
-			probing.rebalance.interval.ms processing. production.exception.handler rack.aware. repartition.purge.interval.ms replication.factor
+		own: `application. buffered.records.per.partition built.in.metrics.version cache.max.bytes.buffering client.tag.
+			default. deserialization.exception.handler dsl.store. log.summary.interval.ms max.task.idle.ms poll.ms
+			processing. production.exception.handler rack.aware. repartition.purge.interval.ms replication.factor
 			rocksdb. state. statestore. task. topology. upgrade.from window. windowstore. admin. restore.consumer. global.consumer. topic.`,
 	}
 	for _, mark := range marks {
@@ -319,7 +326,8 @@ func streams(begin string, marks ...string) framework {
 }
 
 func kafkaStreams() framework {
-	return streams("", "application.id", "num.stream.threads", "processing.guarantee", "default.key.serde", "default.value.serde", "main.consumer.*", "state.dir")
+	return streams("", "application.id", "num.stream.threads", "processing.guarantee", "default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
+		"acceptable.recovery.lag", "max.warmup.replicas", "num.standby.replicas", "probing.rebalance.interval.ms")
 }
 
 // quarkusStreams: KafkaStreamsProducer of Quarkus hands all of kafka-streams.* on.

@@ -45,6 +45,7 @@ func (s *Spec) hash() string {
 		canonical.Groups[i].Settings = nil
 		hideLater(&canonical.Groups[i].Config, defaultConsumerConfig(s.Groups[i].Client, s.Groups[i].Protocol))
 		canonical.Groups[i].Config.ResetRewind = 0 // whatever it is, nobody has written it
+		hide(&canonical.Groups[i].Config.Streams, defaultStreamsConfig())
 		if a := s.Groups[i].Autoscaler; a != nil {
 			hide(&canonical.Groups[i].Startup, a.Startup) // which has it too
 		}

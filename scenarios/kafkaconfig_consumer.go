@@ -44,6 +44,7 @@ type ConsumerConfig struct {
 	ReconnectBackoff    time.Duration `json:",omitempty"`
 	ReconnectBackoffMax time.Duration `json:",omitempty"`
 	Quota               Quota         `json:",omitzero"`
+	Streams             StreamsConfig `json:",omitzero"`
 }
 
 // consumerRules are the settings of a consumer that the model uses (ConsumerConfig.java of 4.3; the defaults are
@@ -78,7 +79,7 @@ func consumerRules(protocol Protocol, c *ConsumerConfig) []settingRule {
 		{"session.timeout.ms", "45000", "for how long a member may send no heartbeat before its partitions go to others", millis(fromInt(1), &c.SessionTimeout)},
 		{"socket.connection.setup.timeout.max.ms", "30000", "the longest time that a connection may take", millis(fromLong(0), &c.ConnectTimeoutMax)},
 		{"socket.connection.setup.timeout.ms", "10000", "the first", millis(fromLong(0), &c.ConnectTimeout)},
-	}, quotaRules(&c.Quota)...)
+	}, append(streamsRules(&c.Streams), quotaRules(&c.Quota)...)...)
 }
 
 func unmodelledOfConsumers() []unmodelled { return nil }

@@ -83,7 +83,7 @@ func TestEveryFieldHasADefault(t *testing.T) {
 		"BrokerConfig.OffsetsUncleanElection": true, "TopicConfig.UncleanElection": true, "ProducerConfig.RequestOverhead": true,
 		"ConsumerConfig.ResetEarliest": true, "ConsumerConfig.ResetNone": true, "ConsumerConfig.StaticMembership": true,
 		"ConsumerConfig.ResetDuration": true, "ConsumerConfig.ResetRewind": true, "ConsumerConfig.ReadCommitted": true, "ConsumerConfig.StaysOnClose": true, "ConsumerConfig.TaskDelay": true, "ProducerConfig.Transactional": true,
-		"ProducerConfig.Quota": true, "ConsumerConfig.Quota": true,
+		"ProducerConfig.Quota": true, "ConsumerConfig.Quota": true, "ConsumerConfig.Streams": true,
 	}
 	for _, config := range []any{
 		defaultBrokerConfig(), defaultTopicConfig(), defaultProducerConfig(Java), defaultProducerConfig(FranzGo),

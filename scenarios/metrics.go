@@ -191,7 +191,7 @@ func timeMetrics() []Metric {
 		{"rebalances", "", Count, group, NoDirection, Judged, "rebalances of a group", nil},
 		{"rebalance.pause", "s", Gauge, group, LessIsBetter, Judged, "longest time a partition had no owner that consumes", nil},
 		{"consumers.members", "members", DistributionKind, group, NoDirection, Informs, "members of a group, over time", nil},
-		{"consumers.time", "member-seconds", Gauge, group, LessIsBetter, Informs, "member-time used: the cost of consumers", nil},
+		{"consumers.time", "member-seconds", Gauge, group, LessIsBetter, Informs, "member-time used: the cost of consumers; with a concurrency, a pod counts once", nil},
 		{"throttled.time", "s", Gauge, []string{"producer", "group"}, NoDirection, Aside, "time in which some broker held a client back for its quota; without a label, of the client with most", nil},
 		{"nodes.wait", "s", Gauge, group, LessIsBetter, Aside, "longest time that a member waited for a node (consumers[].nodes)", nil},
 		{"nodes.time", "node-seconds", Gauge, group, LessIsBetter, Aside, "node-time paid for while there is load, spare and starting nodes included; of a group, that of its whole pool", nil},

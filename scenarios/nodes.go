@@ -9,7 +9,7 @@ import (
 // Nodes are the machines that the members of a group run on, as those of a node pool in Kubernetes.
 type Nodes struct {
 	Pool       int           // groups with the same number share their nodes; from 0, without gaps
-	Members    int           // that a node has room for
+	Members    int           // pods that a node has room for
 	Start      time.Duration // from the order for a node until members can start on it
 	Idle       time.Duration // after which an empty node that nobody needs is removed
 	EvictAfter time.Duration // from the loss of a node until its members look for another one
@@ -29,7 +29,7 @@ type fileNodes struct {
 
 func nodesShape(f *fileNodes) shape {
 	return shape{"nodes", []field{
-		{"members", "how many members a node has room for", true, wholeForm(&f.members, 1, maxClients)},
+		{"members", "how many members a node has room for, or pods if the group has a concurrency", true, wholeForm(&f.members, 1, maxClients)},
 		{"start", "how long a new node takes until members can start on it, as in 3 min", true, durationForm(&f.start, 0)},
 		{"spare", "how many empty nodes are kept ready; a new one is ordered as soon as their room is used; 0", false, wholeForm(&f.spare, 0, maxSpare)},
 		{"reserved", "whether the spare room is for this group alone, and not for whichever group of the pool comes first; false", false, flagForm(&f.reserved)},

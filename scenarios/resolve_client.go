@@ -172,7 +172,7 @@ func (s *resolver) group(v *value[fileConsumer]) Group {
 		return g
 	}
 	var problems []Problem
-	g.Settings, g.Options, g.Others = f.config.is, f.options.is, f.config.node.rest()
+	g.Settings, g.Options, g.Others = f.config.is, f.options.is, append(f.concurrencySetting(), f.config.node.rest()...)
 	g.Config, problems = decodeConsumerConfig(g.Client, g.Protocol, f.config.is, f.options.is)
 	if len(problems) == 0 {
 		problems = checkSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config, f.config.is)
@@ -203,27 +203,6 @@ func (s *resolver) processing(g *Group, f *fileConsumer) {
 		if ratio := float64(p.p99.is) / float64(p.time.is); p.time.is == 0 || ratio <= 1 || ratio > 14.9 {
 			s.problem(p.p99.node.at, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", spellDuration(p.p99.is), spellDuration(p.time.is))
 		}
-	}
-}
-
-func (s *resolver) members(g *Group, v *value[fileConsumer]) {
-	f := &v.is
-	switch {
-	case !v.known:
-	case !f.autoscaler.given() && !f.members.given():
-		s.problem(v.node.at, "members is missing in a consumer group; add members: 3, say, or an autoscaler")
-	}
-	if !f.autoscaler.known {
-		return
-	}
-	g.Autoscaler = s.autoscaler(&f.autoscaler.is)
-	g.processor()
-	least, most := g.Autoscaler.Min, g.Autoscaler.Max
-	if f.members.known && most >= least && (g.Members < least || g.Members > most) {
-		s.problem(f.members.node.at, "members: the autoscaler starts with %d, but keeps them within %d to %d", g.Members, least, most)
-	}
-	if !f.members.given() {
-		g.Members = g.Autoscaler.AtStart()
 	}
 }
 

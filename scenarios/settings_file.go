@@ -32,12 +32,7 @@ func (r *reader) configFile(j judge, of *node, name string) (entries []entry, ke
 	if s.file.framed = s.file.framed || again; !again {
 		found = s.settings(of)
 	}
-	found = slices.DeleteFunc(found, func(h hit) bool {
-		if h.kafka == members {
-			s.members(of, h, again)
-		}
-		return h.kafka == members
-	})
+	found = s.groupSize(of, found, again)
 	for _, h := range found {
 		entries = append(entries, s.entry(h))
 	}
@@ -56,19 +51,6 @@ func (s *settingsFile) entry(h hit) entry {
 		at.by = s.sorted().framework.name
 	}
 	return entry{key: h.kafka, at: at, value: &node{kind: scalarNode, at: at, text: h.value}}
-}
-
-// members gives a group as many members as the file says, where the scenario does not.
-func (s *settingsFile) members(group *node, h hit, again bool) {
-	if group.get(members) != nil || group.get("autoscaler") != nil {
-		return
-	}
-	group.entries = append(group.entries, s.entry(h))
-	s.file.keepSetting(s.client.key, h)
-	if name := h.name[strings.LastIndex(h.name, ".")+1:]; !again && !strings.HasPrefix(name, "max") { // tasks.max is of a connector, wherever it runs
-		s.notes = append(s.notes, note{s.line(h.property), "group " + s.client.names[0] + " has " + h.value +
-			" members, as one process has by this file; write members: where there are several processes"})
-	}
 }
 
 // topicNames are the topics that a client names.
@@ -216,7 +198,7 @@ func (s *settingsFile) good(h *hit) bool {
 		s.suspect(s.line(h.property), "%s is not modelled: %s", h.name, effect)
 		return false
 	}
-	if s.expand(h); s.late(*h) && h.kafka != members {
+	if s.expand(h); s.late(*h) && h.kafka != members && h.kafka != concurrency {
 		if mistake := s.judge.mistake(h.kafka, h.value); mistake != "" {
 			s.suspect(s.line(h.property), "left out: %s", mistake)
 			return false

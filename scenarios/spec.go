@@ -272,7 +272,7 @@ type Group struct {
 	Name       string
 	Cluster    int
 	Topics     []int // indices in Spec.Topics, ascending, each once
-	Members    int   // at the start, and always without an autoscaler
+	Members    int   // consumers at the start, and always without an autoscaler
 	Protocol   Protocol
 	Processing Processing
 	Commit     CommitMode
@@ -292,6 +292,12 @@ type Group struct {
 	Writer *Producer `json:",omitempty"`
 	State  *State    `json:",omitempty"` // nil: it keeps none
 	Nodes  *Nodes    `json:",omitempty"` // nil: there is always room for a member
+	// Concurrency is the number of consumers in each pod; 0 stands for 1. Members is a multiple of it.
+	// The Autoscaler's limits and the room on Nodes count pods.
+	Concurrency int `json:",omitempty"`
+	// MembersAreConsumers is true if Concurrency was imported from a file, so that the scenario's members
+	// key counts consumers instead of pods.
+	MembersAreConsumers bool `json:"-"`
 }
 
 // MostMembers is how many members the group may have at a time.
@@ -299,7 +305,7 @@ func (g *Group) MostMembers() int {
 	if g.Autoscaler == nil {
 		return g.Members
 	}
-	return max(g.Members, g.Autoscaler.Max)
+	return max(g.Members, g.Autoscaler.Max*g.PerPod())
 }
 
 // Processing is the work on one record.

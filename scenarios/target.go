@@ -232,7 +232,7 @@ func (s *resolver) memberTarget(t Target, w written) (Target, error) {
 	g := &s.spec.Groups[i]
 	most := g.Members
 	if g.Autoscaler != nil {
-		most = g.Autoscaler.Max
+		most = g.Autoscaler.Max * g.PerPod()
 	}
 	if most > 0 && w.number > most {
 		return t, fmt.Errorf("does not exist; the members of %s are 1 to %d", w.name, most)

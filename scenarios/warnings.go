@@ -27,6 +27,7 @@ func (s *resolver) listWarnings() {
 	for i := range s.spec.Groups {
 		s.warnOfConsumer(&s.spec.Groups[i], &s.file.consumers.is[i])
 		s.warnOfWriter(&s.spec.Groups[i], &s.file.consumers.is[i])
+		s.warnOfStreams(&s.spec.Groups[i], s.file.consumers.is[i].node.at)
 		s.warnOfAutoscaler(&s.spec.Groups[i], &s.file.consumers.is[i].is.autoscaler.is)
 	}
 	for i := range s.spec.Faults {

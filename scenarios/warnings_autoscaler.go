@@ -58,9 +58,9 @@ func (s *resolver) warnOfPartitions(g *Group, f *fileAutoscaler) {
 	if boundByPartitions(a) {
 		most = min(most, all)
 	}
-	if most > usable {
-		s.warn(f.at("max"), "%d members are more than the %s that the group can spread over them, so that %d of them would have nothing to do; write max: %d",
-			most, count(usable, "partition"), most-usable, usable)
+	if useful := g.PodsFor(usable); most > useful {
+		s.warn(f.at("max"), "%s are more than the %s that the group can spread over them, so that %d of them would have nothing to do; write max: %d",
+			g.Size(most), count(usable, "partition"), most-useful, useful)
 	}
 	if !boundByPartitions(a) || a.Behavior == nil {
 		return
@@ -68,9 +68,9 @@ func (s *resolver) warnOfPartitions(g *Group, f *fileAutoscaler) {
 	// KEDA reports no more lag than thresholds for all partitions, so that the ratio that the
 	// HPA sees is all/n.
 	tolerance := a.Behavior.Up.Tolerance
-	if short := int(math.Ceil(float64(all) / (1 + tolerance))); short < min(all, a.Max) {
-		s.warn(f.at("behavior"), "however much waits, the group may stop growing at %d members for %s: with a behavior block a tolerance of %s %% is too coarse for the last ones; write tolerance: %.2g in its scaleUp, or leave the block out",
-			short, count(all, "partition"), spellNumber(tolerance*100), math.Floor(100/float64(all))/100)
+	if short := int(math.Ceil(float64(all) / (1 + tolerance))); short < min(g.PodsFor(all), a.Max) {
+		s.warn(f.at("behavior"), "however much waits, the group may stop growing at %s for %s: with a behavior block a tolerance of %s %% is too coarse for the last ones; write tolerance: %.2g in its scaleUp, or leave the block out",
+			g.Size(short), count(all, "partition"), spellNumber(tolerance*100), math.Floor(100/float64(all))/100)
 	}
 }
 
@@ -100,7 +100,7 @@ func (s *resolver) warnOfRest(g *Group, f *fileAutoscaler) {
 	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.Commit != CommitAfterProcessing || g.Processing.Takes() == 0 {
 		return
 	}
-	able := float64(g.Processing.Threads) / g.Processing.Takes().Seconds()
+	able := float64(g.Processing.Threads*g.PerPod()) / g.Processing.Takes().Seconds()
 	rate := s.lowestRate(g)
 	waits := rate * every.Seconds() / 2
 	most := float64(a.Max)
@@ -161,7 +161,7 @@ func (s *resolver) warnOfSaturation(g *Group, f *fileAutoscaler) {
 		able = shows
 	}
 	if a.Metric == "records_per_second" && g.Processing.Takes() > 0 {
-		able, unit = float64(g.Processing.Threads)*float64(time.Second)/float64(g.Processing.Takes()), "/s"
+		able, unit = float64(g.Processing.Threads*g.PerPod())*float64(time.Second)/float64(g.Processing.Takes()), "/s"
 	} else if a.Metric != "cpu" {
 		return
 	}
