@@ -5,7 +5,6 @@ package models
 import (
 	"context"
 	"runtime"
-	"sync"
 	"sync/atomic"
 
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -15,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // Options are the choices of a run that are not part of the scenario.
@@ -173,7 +173,7 @@ func newMarket(spec *scenarios.Spec, options Options) *price.Market {
 // OnAllCores spreads work that is no run over the processors.
 func OnAllCores(n int, do func(i int)) {
 	var next atomic.Int64
-	var team sync.WaitGroup
+	var team bug.WaitGroup
 	for range min(n, runtime.GOMAXPROCS(0)) {
 		team.Go(func() {
 			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
@@ -224,8 +224,12 @@ func replicate(ctx context.Context, plane plane, first, total int, options Optio
 		go func() {
 			run := plane.runner()
 			for i := range numbers {
-				r, err := run(ctx, i)
-				outcomes <- outcome{i, r, err}
+				o := outcome{number: i}
+				o.err = bug.Catch(func() (err error) {
+					o.replication, err = run(ctx, i)
+					return err
+				})
+				outcomes <- o
 			}
 		}()
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/result/story"
 	"github.com/kafkasim/kafkasim/reports/trace"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // followOptions are the flags of `kafkasim run` that look into one replication.
@@ -158,7 +159,7 @@ type looker struct {
 func (l *looker) studied(study *models.YearStudy) { l.study = study }
 
 // errAnotherRun is that of a run that did not come out as the result has it.
-var errAnotherRun = errors.New("was another one when it was followed")
+var errAnotherRun = errors.New("gave a different result when it was replayed")
 
 // look is the story of a replication, from 0.
 func (l *looker) look(ctx context.Context, n int) (*story.Story, error) {
@@ -171,7 +172,7 @@ func (l *looker) look(ctx context.Context, n int) (*story.Story, error) {
 		return nil, err
 	}
 	if n < len(l.set.Fingerprints) && replication.Fingerprint != l.set.Fingerprints[n] {
-		return nil, fmt.Errorf("a bug in kafkasim: run %d of %s %w", n+1, l.spec.Name, errAnotherRun)
+		return nil, errors.Join(errAnotherRun, bug.Errorf("run %d of %s %v", n+1, l.spec.Name, errAnotherRun))
 	}
 	l.last = followed
 	return followed, nil
@@ -234,7 +235,7 @@ func (s *session) tell(text *bytes.Buffer, followed *story.Story, x subject, set
 		return explain.Write(text, &telling, s.width())
 	}
 	if !found {
-		return fmt.Errorf("a bug in kafkasim: run %d counts %s, and there is nothing to tell of it", x.replication+1, x.metric)
+		return bug.Errorf("run %d counts %s, but its trace has no explanation for it", x.replication+1, x.metric)
 	}
 	fmt.Fprintf(text, "\n%s, run %d of %d\n", x.metric, x.replication+1, set.Replications)
 	return explain.Write(text, &telling, s.width())

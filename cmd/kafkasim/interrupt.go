@@ -3,13 +3,14 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/signal"
 	"runtime/debug"
 	"syscall"
 
 	"github.com/spf13/cobra"
+
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // interruptible returns a context that ends with the first SIGINT, SIGTERM or SIGHUP,
@@ -55,20 +56,11 @@ func promptly(ctx context.Context, work func() error) error {
 	if ctx.Err() != nil {
 		return work()
 	}
-	done := make(chan func() error, 1)
-	go func() {
-		defer func() {
-			if broken := recover(); broken != nil { // for who waits, and its caller
-				words := fmt.Sprintf("%v\n%s", broken, debug.Stack())
-				done <- func() error { panic(words) }
-			}
-		}()
-		err := work()
-		done <- func() error { return err }
-	}()
+	done := make(chan error, 1)
+	go func() { done <- bug.Catch(work) }()
 	select {
-	case end := <-done:
-		return end()
+	case err := <-done:
+		return err
 	case <-ctx.Done():
 		return &codedError{exitInterrupted, errors.New("interrupted")}
 	}

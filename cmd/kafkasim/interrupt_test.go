@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // TestNobodyWaitsForDeafWork: an interrupt that comes during work which does not look at
@@ -28,15 +30,12 @@ func TestNobodyWaitsForDeafWork(t *testing.T) {
 	}
 }
 
-// TestPanicOfPromptWorkIsItsCallers: it is told as a bug, and not by the runtime.
-func TestPanicOfPromptWorkIsItsCallers(t *testing.T) {
+func TestPanicInPromptWorkIsReturnedAsABug(t *testing.T) {
 	t.Parallel()
-	defer func() {
-		if recover() == nil {
-			t.Error("the panic is lost")
-		}
-	}()
-	_ = promptly(t.Context(), func() error { panic("broken") })
+	err := promptly(t.Context(), func() error { panic("broken") })
+	if _, isBug := errors.AsType[*bug.Error](err); !isBug {
+		t.Errorf("the panic is lost: %v", err)
+	}
 }
 
 // slowInput is a file that takes longer to read than anybody waits.

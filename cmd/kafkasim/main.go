@@ -7,11 +7,15 @@ import (
 	"context"
 	"io"
 	"os"
+	"runtime/debug"
 
 	"github.com/kafkasim/kafkasim/models"
 )
 
 func main() {
+	// What Go cannot recover from, such as running out of memory, ends the process with SIGABRT
+	// instead of exit code 2, which means wrong usage.
+	debug.SetTraceback("crash")
 	os.Exit(run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 

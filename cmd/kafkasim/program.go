@@ -2,10 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os/signal"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/result/part"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A partSimulator runs some of them, as models.SimulatePart does.
@@ -74,16 +75,16 @@ func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout
 
 // execute runs the subcommand that args name and turns its error into words on
 // stderr and an exit code.
-func (s *session) execute(ctx context.Context, args []string) (code int) {
-	defer func() {
-		if broken := recover(); broken != nil {
-			s.say("kafkasim: a bug in kafkasim: %v\n%s", broken, debug.Stack())
-			code = exitBroken
-		}
-	}()
-	root := s.rootCommand()
-	root.SetArgs(args)
-	err := root.ExecuteContext(ctx)
+func (s *session) execute(ctx context.Context, args []string) int {
+	err := bug.Catch(func() error {
+		root := s.rootCommand()
+		root.SetArgs(args)
+		return root.ExecuteContext(ctx)
+	})
+	if found, isBug := errors.AsType[*bug.Error](err); isBug {
+		s.reportBug(found, args)
+		return exitBroken
+	}
 	if lost := s.stdout.failure(); lost != nil {
 		s.say("kafkasim: cannot write the output: %v", lost)
 		return exitBroken

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -133,6 +135,45 @@ func TestPanicIsNoUsageError(t *testing.T) {
 	}, "run", "leader-crash-acks-1")
 	if got.code != exitBroken || !strings.Contains(got.stderr, "sim: scheduled in the past") {
 		t.Errorf("exit code %d, want %d; stderr:\n%s", got.code, exitBroken, got.stderr)
+	}
+}
+
+func TestPanicInAWorkerIsReportedAsABug(t *testing.T) {
+	simulate := func(ctx context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
+		options.Alerts = func(context.Context, *scrape.Run) ([]result.Alert, error) { panic("broken\nworker") }
+		return models.Simulate(ctx, spec, options)
+	}
+	const secret = "producers.playback.config.ssl.key.password=hunter2"
+	for _, command := range []string{"run", "check", "compare"} {
+		args := []string{command, "leader-crash-acks-1", "--quiet", "--set", "drain=5 s", "--set=" + secret}
+		if command == "compare" {
+			args = append(args, "leader-crash-acks-all")
+		}
+		got := execute(simulate, args...)
+		want := regexp.MustCompile(`^kafkasim: this is a bug in kafkasim .*: broken worker \(kafkasim/program_test.go:\d+\)\n` +
+			`To reproduce it: KAFKASIM_DEBUG=1 kafkasim ` + command + ` leader-crash-acks-1 --quiet --set 'drain=5 s' '--set=\S+password=\*+'.*\n$`)
+		if got.code != exitBroken || !want.MatchString(got.stderr) {
+			t.Errorf("%s: exit code %d, want %d; stderr:\n%s", command, got.code, exitBroken, got.stderr)
+		}
+	}
+}
+
+func TestDebugVariableAddsTheStackTrace(t *testing.T) {
+	var stderr bytes.Buffer
+	p := program{
+		simulate: func(context.Context, *scenarios.Spec, models.Options) (*result.Set, error) { panic("broken") },
+		getenv:   func(name string) string { return map[string]string{"KAFKASIM_DEBUG": "1"}[name] },
+	}
+	p.run(t.Context(), []string{"run", "leader-crash-acks-1"}, strings.NewReader(""), io.Discard, &stderr)
+	if !strings.Contains(stderr.String(), t.Name()) {
+		t.Errorf("no stack trace in:\n%s", &stderr)
+	}
+}
+
+func TestReproducingCommandOmitsCredentialsInURLs(t *testing.T) {
+	got := commandLine([]string{"init", "--prometheus", "https://me:hunter2@prometheus.example/api"})
+	if want := "kafkasim init --prometheus https://prometheus.example/api"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

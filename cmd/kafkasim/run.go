@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // runOptions are the flags of `kafkasim run`.
@@ -240,7 +241,7 @@ func (s *session) report(set *result.Set, jsonTo string, file *file) error {
 	}
 	unwritten := make(chan error, 1)
 	go func() { // a large file needs the disk for longer than the table needs a processor
-		unwritten <- file.commitBy(set.WriteJSON)
+		unwritten <- bug.Catch(func() error { return file.commitBy(set.WriteJSON) })
 	}()
 	var table bytes.Buffer
 	if err := s.draw(&table, set); err != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sync"
 
 	"gonum.org/v1/gonum/mat"
 	"gonum.org/v1/gonum/optimize"
@@ -14,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A Simulate runs a scenario's replications, as models.Simulate does.
@@ -129,8 +129,8 @@ func (s *search) all(sets []*result.Set) []float64 {
 func (s *search) predictAll(ctx context.Context, places [][]float64) ([][]float64, error) {
 	found := make([][]float64, len(places))
 	errs := make([]error, len(places))
-	next := make(chan int)
-	var workers sync.WaitGroup
+	next := make(chan int, len(places))
+	var workers bug.WaitGroup
 	for range max(1, min(s.workers, len(places))) {
 		workers.Go(func() {
 			for i := range next {

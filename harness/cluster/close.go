@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -14,6 +13,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // closeLimit is the time that Close has.
@@ -41,7 +41,7 @@ func (c *Cluster) Close() error {
 // terminate ends what testcontainers has made. Of a start that broke off it may not know
 // all, and volumes are none of its business: remove looks for those.
 func (c *Cluster) terminate(ctx context.Context) {
-	var wait sync.WaitGroup
+	var wait bug.WaitGroup
 	for _, n := range c.nodes {
 		for _, made := range []testcontainers.Container{n.kafka, n.pod} {
 			if made != nil {
@@ -178,7 +178,7 @@ func remove(ctx context.Context, e *engine.Engine, run string, log io.Writer) er
 // removeAll removes containers, and then what they used.
 func removeAll(ctx context.Context, e *engine.Engine, found *belongings) error {
 	removed := make([]error, len(found.containers))
-	var wait sync.WaitGroup
+	var wait bug.WaitGroup
 	for i := range found.containers {
 		wait.Go(func() {
 			if found.containers[i].State == container.StatePaused { // one that is frozen cannot be killed by every engine

@@ -32,6 +32,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 //go:embed start.sh
@@ -189,7 +190,7 @@ func (c *Cluster) name(part string) string { return "kafkasim-" + c.run + "-" + 
 // each does work for all nodes at once and joins the errors in their order.
 func each(nodes []*Node, work func(*Node) error) error {
 	failures := make([]error, len(nodes))
-	var wait sync.WaitGroup
+	var wait bug.WaitGroup
 	for i, n := range nodes {
 		wait.Go(func() { failures[i] = work(n) })
 	}

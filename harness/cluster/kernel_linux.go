@@ -7,6 +7,8 @@ import (
 	"runtime"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // within does work in the node's network namespace: a socket that it opens belongs
@@ -25,7 +27,7 @@ func (n *Node) within(work func() error) error {
 		runtime.LockOSThread() // never unlocked: the thread is in another namespace now, and ends with this function
 		err := os.NewSyscallError("setns", unix.Setns(int(space.Fd()), unix.CLONE_NEWNET))
 		if err == nil {
-			err = work()
+			err = bug.Catch(work)
 		}
 		done <- err
 	}()

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/kafkasim/kafkasim/harness/alarm"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // What a line asks of the kernel. Its limits are not reached while this process gets
@@ -45,7 +46,7 @@ type line struct {
 	sender  int // a raw socket for copies; -1 where a node receives
 	alarm   *alarm.Alarm
 	stop    context.CancelFunc
-	letting sync.WaitGroup
+	letting bug.WaitGroup
 
 	mu     sync.Mutex
 	random *rand.Rand

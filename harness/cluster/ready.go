@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // lookAgain is the pause between two looks at a cluster that is not ready.
@@ -25,7 +25,7 @@ func (c *Cluster) AwaitReady(ctx context.Context, patience time.Duration) error 
 	defer cancel()
 	watch, stop := context.WithCancelCause(limited)
 	defer stop(nil)
-	var wait sync.WaitGroup
+	var wait bug.WaitGroup
 	for _, n := range c.nodes {
 		wait.Go(func() {
 			if err := n.watch(watch); err != nil {

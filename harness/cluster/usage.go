@@ -10,7 +10,6 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // Usage is what a node has used since the cluster started, over all lives of its
@@ -147,7 +147,7 @@ func (n *Node) usageByEngine(ctx context.Context) (Usage, error) {
 	u := Usage{At: time.Now()}
 	var pod, kafka *engineStats
 	var podErr, kafkaErr error
-	var wait sync.WaitGroup // each answer may take half a second
+	var wait bug.WaitGroup // each answer may take half a second
 	wait.Go(func() { pod, podErr = n.stats(ctx, n.pod) })
 	wait.Go(func() { kafka, kafkaErr = n.stats(ctx, n.kafka) })
 	wait.Wait()

@@ -20,6 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -218,7 +219,7 @@ func (r *repetition) load(ctx context.Context) error {
 	faults := fault.New(r.spec, r.site, r.seen.Zero, pick.IntN, r.options.Log)
 	breaking, stopBreaking := context.WithCancel(ctx)
 	broken := make(chan error, 1)
-	go func() { broken <- faults.Run(breaking) }()
+	go func() { broken <- bug.Catch(func() error { return faults.Run(breaking) }) }()
 	scaled := r.scale(breaking)
 	r.stage("load")
 	waited := fault.SleepUntil(ctx, r.seen.LoadEnd)

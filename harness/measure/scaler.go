@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -15,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A scaler is the autoscaler of a group at work: it looks at offsets, as anybody may who asks
@@ -203,7 +203,7 @@ func unscalable(spec *scenarios.Spec, group int) string {
 func (r *repetition) scale(ctx context.Context) func() ([]result.Decision, error) {
 	all := make([]*scaler, len(r.spec.Groups))
 	failed := make([]error, len(all))
-	var running sync.WaitGroup
+	var running bug.WaitGroup
 	for g := range all {
 		if r.spec.Groups[g].Autoscaler != nil {
 			all[g] = newScaler(r.site, g, r.seen.Zero, r.seed())

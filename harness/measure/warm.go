@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 const (
@@ -168,7 +169,7 @@ func (l *latencies) p95() time.Duration {
 // runWarmUp produces at an even rate over both producers and reads all of it.
 func runWarmUp(ctx context.Context, producers []*kgo.Client, reader *kgo.Client) warmth {
 	ctx, cancel := context.WithCancel(ctx)
-	var running sync.WaitGroup
+	var running bug.WaitGroup
 	defer running.Wait()
 	defer cancel()
 	var read atomic.Int64

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 const (
@@ -41,7 +42,7 @@ type watcher struct {
 	newest     map[account.Partition]account.Watermark
 	usage      []account.UsageSample
 	clocks     []account.ClockSample
-	running    sync.WaitGroup
+	running    bug.WaitGroup
 	stop       context.CancelFunc
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A Violation is a broken invariant of Kafka's replication or of the ledger: a
@@ -19,17 +20,23 @@ type Violation struct {
 	Last        []sim.Event // that led to it, oldest first
 }
 
-// Error tells the story and the command that replays it.
+// Error describes the violation and lists the events that led to it.
 func (v *Violation) Error() string {
 	var b strings.Builder
 	at := v.At.Sub(sim.Time(prologue))
 	fmt.Fprintf(&b, "invariant violated in scenario %s at %s of replication %d: %s\n", v.Scenario, at, v.Replication, v.What)
-	fmt.Fprintf(&b, "replay: kafkasim run %s --seed %d --replications %d (spec %s)\n", v.Scenario, v.Seed, v.Replication+1, v.SHA256)
+	fmt.Fprintf(&b, "seed %d, spec %s\n", v.Seed, v.SHA256)
 	b.WriteString("last events (time, kind, entity, argument):")
 	for _, e := range v.Last {
 		fmt.Fprintf(&b, "\n  %s %d %d %d", e.At.Sub(sim.Time(prologue)), e.Kind, e.Entity, e.Arg)
 	}
 	return b.String()
+}
+
+// Unwrap marks the violation as a bug.
+func (v *Violation) Unwrap() error {
+	summary, details, _ := strings.Cut(v.Error(), "\n")
+	return &bug.Error{Summary: summary, Details: details}
 }
 
 // lastEvents is how many events a violation shows.

@@ -2,11 +2,11 @@ package batch
 
 import (
 	"context"
-	"runtime/debug"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A Plane runs replications of one scenario. It is read only and may be shared.
@@ -61,7 +61,7 @@ func (r *Runner) run(ctx context.Context, number int, rec *recorder) (out result
 	defer func() {
 		if p := recover(); p != nil {
 			w.failure = nil
-			w.violate("panic: %v\n%s", p, debug.Stack())
+			w.violate("panic: %v", bug.FromPanic(p))
 			out, err = result.Replication{}, w.failure
 			*r = Runner{plane: r.plane} // what is left of the world is not to be used
 		}

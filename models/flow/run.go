@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -39,7 +40,10 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 	d.scraper.finish(d, watches)
 	out := result.Replication{Index: number, Observations: sheet.Observations(), Series: lines, Warnings: append(d.warnings, sheet.Undrained()...), Decisions: d.decisions()}
 	out.Warnings = append(out.Warnings, result.Stuck(out.Decisions, d.spec.Duration+d.spec.Drain)...)
-	return out, result.Conserved(out)
+	if err := result.Conserved(out); err != nil {
+		return out, bug.Errorf("%v", err)
+	}
+	return out, nil
 }
 
 // live lets the faults of a replication happen, and its groups read what there is.

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"sync"
+
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A shelf keeps what is dear to make. The first who asks for a thing makes it; others who ask
@@ -27,7 +29,10 @@ func (s *shelf[T]) get(ctx context.Context, key string, produce func(context.Con
 	for {
 		g, mine := s.reserve(key)
 		if mine {
-			g.thing, g.err = produce(ctx)
+			g.err = bug.Catch(func() (err error) { // a panic must not leave the others waiting
+				g.thing, err = produce(ctx)
+				return err
+			})
 			s.deliver(key, g)
 			return g.thing, g.err
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A bureau simulates slices for all who ask, no more at a time than it has room for.
@@ -35,14 +36,17 @@ func run[T any](ctx context.Context, b *bureau, what string, spec *scenarios.Spe
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	done := b.count(what, total)
-	var team sync.WaitGroup
+	var team bug.WaitGroup
 	for range min(total, cap(b.room)) {
 		team.Go(func() {
 			runner := b.runner(plane)
 			defer b.spare.Put(runner)
 			for i := range numbers {
 				b.room <- struct{}{}
-				out[i], errs[i] = one(ctx, runner, i)
+				errs[i] = bug.Catch(func() (err error) {
+					out[i], err = one(ctx, runner, i)
+					return err
+				})
 				<-b.room
 				if errs[i] != nil {
 					stop()

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"net/url"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
+)
+
+// reportBug prints one line about a defect of kafkasim, and the command that reproduces it.
+// KAFKASIM_DEBUG=1 adds the stack trace or the last events.
+func (s *session) reportBug(found *bug.Error, args []string) {
+	s.say("kafkasim: this is a bug in kafkasim %s, not a problem with your input: %s", version, found.Summary)
+	s.say("To reproduce it: KAFKASIM_DEBUG=1 %s", commandLine(args))
+	if s.getenv("KAFKASIM_DEBUG") == "1" && found.Details != "" {
+		s.say("%s", strings.TrimSpace(found.Details))
+	}
+}
+
+// commandLine quotes args for a shell, with secrets masked.
+func commandLine(args []string) string {
+	words := []string{"kafkasim"}
+	for _, arg := range args {
+		flag := ""
+		if name, value, found := strings.Cut(arg, "="); found && strings.HasPrefix(arg, "--") {
+			flag, arg = name+"=", value
+		}
+		words = append(words, result.Quoted(flag+maskSecrets(arg)))
+	}
+	return strings.Join(words, " ")
+}
+
+// maskSecrets hides the credentials in a URL, and the value of an override that sets a secret.
+func maskSecrets(arg string) string {
+	if address, err := url.Parse(arg); err == nil && address.User != nil {
+		address.User = nil
+		return address.String()
+	}
+	if override, err := scenarios.ParseOverride(arg); err == nil && override.Secret() {
+		return override.Path + "=********"
+	}
+	return arg
+}
