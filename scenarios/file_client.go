@@ -224,6 +224,7 @@ type fileCurve struct {
 	column       value[string]
 	bursts       value[[]value[fileBurst]]
 	record       unit.Bytes // the mean size, for rates in bytes
+	fileInBytes  bool       // set when the trace is resolved, if its file has bytes per second
 }
 
 func curveShape(f *fileCurve) shape {

@@ -44,6 +44,7 @@ func (s *resolver) trace(c *fileCurve, at *node) (points []RatePoint, begins str
 		for _, doubt := range append(t.doubts, t.short(s.spec.Duration)...) {
 			s.doubt(c.file.node.at, "%s: %s", c.file.is, doubt)
 		}
+		c.fileInBytes = t.inBytes
 		return t.points, t.begins
 	}
 	return nil, ""

@@ -13,11 +13,12 @@ import (
 
 // A traceFile is the traffic that was found in a file.
 type traceFile struct {
-	points []RatePoint
-	begins string        // what the clock shows at the first point; "" where it has no clock
-	step   time.Duration // between two rows, as a rule
-	notes  []string      // how it was read, where that is not plain
-	doubts []string      // what it may mean instead
+	points  []RatePoint
+	begins  string        // what the clock shows at the first point; "" where it has no clock
+	step    time.Duration // between two rows, as a rule
+	inBytes bool          // the file has bytes per second, which points have as records
+	notes   []string      // how it was read, where that is not plain
+	doubts  []string      // what it may mean instead
 }
 
 // parseTrace reads a trace from a CSV file or an answer of Prometheus: a time and a rate a
@@ -76,6 +77,7 @@ func (f *traceFile) weigh(m table.Meaning, rates []float64, record unit.Bytes) e
 	case m.Unit == table.Bytes && record == 0:
 		return errFollows
 	case m.Unit == table.Bytes:
+		f.inBytes = true
 		for i := range rates {
 			rates[i] /= float64(record)
 		}

@@ -91,6 +91,9 @@ func boundsOf(spec *scenarios.Spec) boundsReport {
 		Scenario: spec.Name, SHA256: spec.SHA256, Doubts: spec.Doubts(), Assumptions: guarantee.Assumptions(),
 		Parts: guarantee.Parts(spec), Bounds: guarantee.Bounds(spec), Volumes: plan.Volumes(spec), Drains: []guarantee.Bound{},
 	}
+	if note := spec.CompressionNote(); note != "" {
+		r.Assumptions = append(r.Assumptions, note)
+	}
 	for i := range spec.Groups {
 		r.Drains = append(r.Drains, guarantee.Unknown("lag.drain{group="+spec.Groups[i].Name+"}", "s"))
 	}

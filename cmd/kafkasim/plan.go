@@ -60,7 +60,7 @@ func (s *session) planCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.in, "in", "", "what producers write at the peak, a `RATE` such as 200MB/s or, in records, 1M/s, or a range such as 150..250MB/s")
+	f.StringVar(&o.in, "in", "", "what producers write at the peak after compression, a `RATE` such as 200MB/s or, in records, 1M/s, or a range such as 150..250MB/s")
 	f.Float64Var(&o.swing, "swing", o.swing, "peak over trough of a day, a `NUMBER`; 1: the same all day")
 	f.IntVar(&o.groups, "groups", o.groups, "a `NUMBER` of consumer groups that read everything")
 	f.StringVar(&o.retention, "retention", o.retention, "how long records are kept, a `TIME`")

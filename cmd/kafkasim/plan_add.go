@@ -37,14 +37,14 @@ func (s *session) fits(l *planLoad, before *plan.Question, b *plan.Broker, json 
 	after.Demand.Within(c)
 	n := len(c.Brokers)
 	fit := plan.Adding(&before.Demand, &after.Demand, b, n)
-	answer := jsonFit{fit.Fits, useJSON(&fit.After), nil, fit.Missing, clusterJSON(before, b, n), clusterJSON(after, b, n)}
+	answer := jsonFit{fit.Fits, useJSON(&fit.After), nil, fit.Missing, clusterJSON(l.spec, before, b), clusterJSON(spec, after, b)}
 	if !math.IsInf(fit.Streams, 1) {
 		answer.Streams = &fit.Streams
 	}
 	sentence := fitWords(&fit, fmt.Sprintf("%d %s", n, c.Brokers[0].Hardware.Name), o.add)
 	without, with := loadPart(before.Demand.Uses(b, n)), loadPart(after.Demand.Uses(b, n))
 	without.title, with.title = "a broker without it", "a broker with it"
-	parts := append(doubtParts(spec, l.assumed), without, with, fitPart(&fit, before, after, b, spec))
+	parts := append(doubtParts(spec, l.assumed), compressionPart(spec), without, with, fitPart(&fit, before, after, b, spec))
 	page := render.PlanPage{Answer: sentence, Parts: []string{"kafkasim " + version}, Sections: pageSections(parts), Scenario: string(l.file.source)}
 	err = errors.Join(s.answerAsText(o, planText(sentence, parts, s.width())), s.answerAsJSON(o, json, answer),
 		o.page.write(s, o.quiet, func(w io.Writer) error { return render.PlanHTML(w, &page) }))

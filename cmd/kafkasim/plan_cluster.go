@@ -48,9 +48,9 @@ func (s *session) carried(given func(flag string) bool, o *planOptions) error {
 		return s.fits(l, q, &b, json, o)
 	}
 	sentence, parts := clusterParts(q, &b, c)
-	parts = append(doubtParts(spec, l.assumed), parts...)
+	parts = slices.Concat(doubtParts(spec, l.assumed), []planPart{compressionPart(spec)}, parts)
 	page := render.PlanPage{Answer: sentence, Parts: []string{"kafkasim " + version}, Sections: pageSections(parts), Scenario: string(l.file.source)}
-	return errors.Join(s.answerAsText(o, planText(sentence, parts, s.width())), s.answerAsJSON(o, json, clusterJSON(q, &b, len(c.Brokers))),
+	return errors.Join(s.answerAsText(o, planText(sentence, parts, s.width())), s.answerAsJSON(o, json, clusterJSON(spec, q, &b)),
 		o.page.write(s, o.quiet, func(w io.Writer) error { return render.PlanHTML(w, &page) }))
 }
 

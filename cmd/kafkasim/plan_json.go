@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // A jsonPlan is a plan as --json has it: bytes, bytes/s, seconds, shares of 0..1, prices a
@@ -65,6 +66,8 @@ type jsonAnswer struct {
 	Guide    int             `json:"aws_guide_brokers,omitempty"`
 	Script   int             `json:"aws_script_brokers,omitempty"`
 	Express  int             `json:"aws_script_express_brokers,omitempty"`
+
+	Compression string `json:"compression,omitempty"` // the ratios that were applied to the load
 }
 
 type jsonNone struct {
@@ -101,7 +104,7 @@ func (p *planning) json() jsonAnswer {
 		Guide: a.Guide, Script: a.Script, Express: a.Express, Plans: []jsonPlan{}, Others: []jsonPlan{},
 	}
 	if p.spec != nil {
-		j.Doubts = p.spec.Doubts()
+		j.Doubts, j.Compression = p.spec.Doubts(), p.spec.CompressionNote()
 	}
 	for i := range a.Plans {
 		is := planJSON(&a.Plans[i])
@@ -147,13 +150,17 @@ type jsonCluster struct {
 	Breaks  jsonUse   `json:"breaks"`
 	Uses    []jsonUse `json:"uses"`
 	Disk    float64   `json:"disk_bytes_needed"`
+
+	Compression string `json:"compression,omitempty"` // the ratios that were applied to the load
 }
 
-func clusterJSON(q *plan.Question, b *plan.Broker, n int) jsonCluster {
+func clusterJSON(spec *scenarios.Spec, q *plan.Question, b *plan.Broker) jsonCluster {
+	n := len(spec.Clusters[0].Brokers)
 	uses := q.Demand.Uses(b, n)
 	carried, first := plan.Carrying(uses), plan.Breaking(uses)
 	j := jsonCluster{
 		Brokers: n, Load: float64(q.Demand.In), Carries: float64(q.Demand.In) * carried.Carries(), Binds: useJSON(&carried), Breaks: useJSON(&first), Disk: q.Demand.Space(n),
+		Compression: spec.CompressionNote(),
 	}
 	if months := plan.Lasts(carried.Carries(), q.Growth); !math.IsInf(months, 1) {
 		j.Months = &months

@@ -42,6 +42,9 @@ func (p *planning) html(w io.Writer) error {
 func pageSections(parts []planPart) []render.PlanSection {
 	var all []render.PlanSection
 	for _, part := range parts {
+		if len(part.lines) == 0 && len(part.rows) <= 1 {
+			continue
+		}
 		section := render.PlanSection{Title: strings.ToUpper(part.title[:1]) + part.title[1:], Lines: part.lines}
 		if len(part.rows) > 1 {
 			section.Heads, section.Rows = part.rows[0][1:], part.rows[1:]

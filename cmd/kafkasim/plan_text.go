@@ -47,6 +47,16 @@ func doubtParts(spec *scenarios.Spec, assumed string) []planPart {
 	return []planPart{part}
 }
 
+// compressionPart states the compression ratios by which a scenario's rates became the load. It has
+// no lines if nothing is compressed.
+func compressionPart(spec *scenarios.Spec) planPart {
+	part := planPart{title: "assumed"}
+	if note := spec.CompressionNote(); note != "" {
+		part.say("The load is counted after compression. %s", note)
+	}
+	return part
+}
+
 // planText sets a sentence and what stands below it, no wider than width where words allow it.
 func planText(sentence string, parts []planPart, width int) []byte {
 	var out bytes.Buffer
@@ -354,6 +364,9 @@ func (p *planning) guides() planPart {
 // assumed is what nobody has said, and where prices come from.
 func (p *planning) assumed() planPart {
 	d, c, part := &p.question.Demand, p.catalogue, planPart{title: "assumed"}
+	if p.spec != nil {
+		part = compressionPart(p.spec)
+	}
 	if p.copies != "" {
 		part.say("%s (--copies)", p.copies)
 	}

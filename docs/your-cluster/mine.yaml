@@ -69,6 +69,7 @@ producers:
     instances: 1        # a guess
     rate: 57.9/s         # 597 records in 10.314s
     record_size: 51 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: clicks
@@ -76,6 +77,7 @@ producers:
     instances: 1        # a guess
     rate: 57.2/s         # 590 records in 10.314s
     record_size: 50 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: invoices
@@ -83,6 +85,7 @@ producers:
     instances: 1        # a guess
     rate: 57.8/s         # 596 records in 10.314s
     record_size: 51 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: orders
@@ -90,6 +93,7 @@ producers:
     instances: 1        # a guess
     rate: 57.2/s         # 590 records in 10.314s
     record_size: 50 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: parcels
@@ -97,6 +101,7 @@ producers:
     instances: 1        # a guess
     rate: 56.4/s         # 582 records in 10.314s
     record_size: 50 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: payments
@@ -104,6 +109,7 @@ producers:
     instances: 1        # a guess
     rate: 57.9/s         # 597 records in 10.314s
     record_size: 51 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
 

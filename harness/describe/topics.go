@@ -126,6 +126,7 @@ func (w *writer) producer(t *Topic) []string {
 		"    instances: 1        # a guess",
 		"    " + rate,
 		"    " + size,
+		"    compression_ratio: 1  # record_size is already compressed",
 		"    client: java        # a guess: java or franz-go",
 		"    config: {acks: all} # a guess",
 	}

@@ -33,7 +33,7 @@ func newCopier(r *runner, g *scenarios.Group) *copier {
 	}
 	c := &copier{every: g.Writer.CommitEvery, next: uint64(r.plan.Life) * copyLives}
 	c.runner, c.spec, c.number, c.probe = r, g.Writer, r.plan.Member-1, &kgo.Record{}
-	c.noise = noiseFor(compression(g.Writer))
+	c.noise = noiseFor(g.Writer)
 	return c
 }
 

@@ -88,10 +88,7 @@ func (p *Plan) javaSettings(given []scenarios.Setting, quota *scenarios.Quota, i
 
 func (p *Plan) javaProducer(j *javaPlan) {
 	spec := &p.Spec.Producers[p.Index]
-	noise := 1.0
-	if codec := written(spec.Settings, "compression.type"); codec != "" {
-		noise = noiseFor(codec)
-	}
+	noise := noiseFor(spec)
 	var records []journal.Entry
 	for i, s := range sources(p.Spec, p.Index, p.Seed) {
 		j.Clients = append(j.Clients, p.javaSettings(spec.Settings, &spec.Config.Quota, i))

@@ -53,7 +53,7 @@ func (r *runner) produce(ctx context.Context) error {
 	for i := range instances {
 		instances[i] = &instance{
 			runner: r, spec: spec, number: i, offers: offers[i], probe: &kgo.Record{},
-			noise: noiseFor(compression(spec)),
+			noise: noiseFor(spec),
 		}
 		if err := instances[i].dial(); err != nil {
 			return fmt.Errorf("load: producer %s: %w", spec.Name, err)

@@ -53,7 +53,7 @@ func (in *instance) settings() (*settings, error) {
 	s.set("MetadataMinAge", c.MetadataMinAge, kgo.MetadataMinAge(c.MetadataMinAge))
 	s.set("MetadataMaxAge", c.MetadataMaxAge, kgo.MetadataMaxAge(c.MetadataMaxAge))
 	s.backoff(c.RetryBackoff, c.RetryBackoffMax, rng.New(in.plan.Seed, name, "back-off"))
-	if err := s.compress(compression(in.spec)); err != nil {
+	if err := s.compress(compression(in.spec), noiseFor(in.spec)); err != nil {
 		return nil, err
 	}
 	in.partition(s, name)
@@ -73,7 +73,7 @@ func compression(p *scenarios.Producer) string {
 	return "snappy"
 }
 
-func (s *settings) compress(name string) error {
+func (s *settings) compress(name string, noise float64) error {
 	var codec kgo.CompressionCodec
 	switch name {
 	case "none":
@@ -90,25 +90,18 @@ func (s *settings) compress(name string) error {
 		return fmt.Errorf("no compression %q", name)
 	}
 	s.set("ProducerBatchCompression", name, kgo.ProducerBatchCompression(codec))
-	s.remark("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*noiseFor(name)))
+	s.remark("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*noise))
 	return nil
 }
 
-// noiseFor is the share of a value that must be noise for batches to compress to
-// what the models assume (0.6 with snappy and lz4, 0.4 with gzip and zstd): noise
-// does not compress at all, and each codec leaves a little of the rest, of the
-// records' heads and of the batch's.
-func noiseFor(codec string) float64 {
-	switch codec {
-	case "snappy":
-		return 0.575
-	case "lz4":
-		return 0.585
-	case "gzip":
-		return 0.385
-	case "zstd":
-		return 0.395
-	default:
+// noiseFor is the share of a value that must be noise for a producer's batches to compress by the
+// ratio that the models apply. Noise does not compress at all, and each codec leaves a little of
+// the rest of the value and of the headers.
+func noiseFor(p *scenarios.Producer) float64 {
+	size := p.Config.CompressionRatio
+	if size == 1 {
 		return 1
 	}
+	residue := map[string]float64{"snappy": 0.025, "lz4": 0.015, "gzip": 0.015, "zstd": 0.005}
+	return max(0, size-residue[compression(p)])
 }

@@ -83,7 +83,7 @@ type publisher struct {
 func (r *runner) newPublisher(s *scenarios.Service) (*publisher, error) {
 	spec := &r.plan.Spec.Producers[*s.Publishes]
 	w := &publisher{service: s, next: r.plan.Published, draws: r.stream("records"), sizes: []workload.Sizes{workload.NewSizes(spec.RecordSize)}}
-	w.runner, w.spec, w.number, w.probe, w.noise = r, spec, r.plan.Member-1, &kgo.Record{}, noiseFor(compression(spec))
+	w.runner, w.spec, w.number, w.probe, w.noise = r, spec, r.plan.Member-1, &kgo.Record{}, noiseFor(spec)
 	for i := range r.plan.Spec.Requests {
 		w.sizes = append(w.sizes, workload.NewSizes(r.plan.Spec.Requests[i].RecordSize))
 	}

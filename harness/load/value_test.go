@@ -40,8 +40,15 @@ func TestValuesSayWhoTheyAre(t *testing.T) {
 // 8 KiB; a single small one compresses worse.
 func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 	t.Parallel()
-	for codec, want := range map[string]float64{"none": 1, "snappy": 0.6, "lz4": 0.6, "gzip": 0.4, "zstd": 0.4} {
-		spec := parse(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, client: franz-go, config: {compression.type: "+codec+"}}\n")
+	for _, c := range []struct {
+		codec, key string
+		want       float64
+	}{
+		{"none", "", 1}, {"snappy", "", 0.6}, {"lz4", "", 0.6}, {"gzip", "", 0.4}, {"zstd", "", 0.4},
+		{"lz4", "compression_ratio: 2, ", 0.5}, {"zstd", "compression_ratio: 1.25, ", 0.8},
+	} {
+		codec, want := c.codec, c.want
+		spec := parse(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, "+c.key+"client: franz-go, config: {compression.type: "+codec+"}}\n")
 		if got := spec.Producers[0].Config.CompressionRatio; got != want {
 			t.Errorf("%s: the models assume %g, this test %g", codec, got, want)
 		}
@@ -56,7 +63,7 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 					r := kmsg.NewRecord()
 					r.OffsetDelta, r.TimestampDelta64, r.Length = int32(i), int64(i), int32(size)
 					id := journal.ID{Producer: 1, Instance: 2, Sequence: uint64(1000 + i)}
-					r.Value = encodeValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueSize(size, 0), noiseFor(codec))
+					r.Value = encodeValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueSize(size, 0), noiseFor(&spec.Producers[0]))
 					batch = r.AppendTo(batch)
 				}
 				ratio := 1.0
@@ -73,7 +80,7 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 	if got := compression(&scenarios.Producer{}); got != "snappy" {
 		t.Errorf("without a word the codec is %s, want kgo's", got)
 	}
-	if err := new(settings).compress("brotli"); err == nil {
+	if err := new(settings).compress("brotli", 1); err == nil {
 		t.Error("a codec that kgo does not have was taken")
 	}
 }

@@ -52,6 +52,7 @@ func (p *plan) addCopies() {
 				}
 				s := p.newStream(p.streams[i].producer, *to, p.streams[i].part, p.streams[i].curve)
 				s.writer, s.router, s.home, s.config = nobody, g, i, &p.spec.Groups[g].Writer.Config
+				s.size = compressedSize(&p.spec.Producers[s.producer], s.config)
 				s.follow(&p.streams[i])
 				p.streams = append(p.streams, s)
 			}

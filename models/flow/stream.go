@@ -39,12 +39,18 @@ func (p *plan) newStream(producer, topic int, part float64, curve *workload.Curv
 	from := &p.spec.Producers[producer]
 	s := stream{
 		producer: producer, router: nobody, topic: topic, curve: curve, part: part, partitions: p.spec.Topics[topic].Partitions,
-		size: unit.Bytes(float64(from.RecordSize.Mean) * from.Config.CompressionRatio), config: &from.Config,
+		size: compressedSize(from, &from.Config), config: &from.Config,
 	}
 	if from.Keys.Count > 0 {
 		s.shares = p.keyed.Of(from.Keys, s.partitions)
 	}
 	return s
+}
+
+// compressedSize is the mean size of a producer's records after a client with this configuration
+// has compressed them.
+func compressedSize(p *scenarios.Producer, c *scenarios.ProducerConfig) unit.Bytes {
+	return max(1, unit.Bytes(float64(p.RecordSize.Mean)*c.CompressionRatio))
 }
 
 // records is how many records the stream brings from one time to another.

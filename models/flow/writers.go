@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/reports/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -165,11 +166,12 @@ func (w *writer) fills(waits []wait, loadEnds sim.Time) span {
 }
 
 // room is how many records fit into one client's buffer. The Java client takes memory by
-// the batch (BufferPool.java, batch.size), kgo by the record.
+// the batch (BufferPool.java, batch.size) and fills it with compressed records. kgo counts
+// uncompressed records.
 func (w *writer) room() float64 {
 	c, size := &w.spec.Config, float64(max(1, w.spec.RecordSize.Mean))
 	if w.spec.Client == scenarios.Java && float64(c.BatchSize) > size {
-		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * math.Floor(float64(c.BatchSize)/size)
+		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * max(1, math.Floor(float64(c.BatchSize)/producer.EstimatedSize(c, size)))
 	}
 	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
 }

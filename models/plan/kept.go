@@ -32,20 +32,13 @@ func keptAtOnce(c *workload.Curve, window time.Duration) float64 {
 func keptOf(spec *scenarios.Spec, topic int) unit.Bytes {
 	t := &spec.Topics[topic]
 	bytes := 0.0
-	for i := range spec.Producers {
-		p := &spec.Producers[i]
-		written := p.Writes()
-		for _, w := range written {
-			if w != topic {
-				continue
-			}
-			records := workload.NewCurve(p.Rate, spec.Duration)
-			n := records.Integral(records.End())
-			if t.Config.RetentionTime != scenarios.Forever {
-				n = keptAtOnce(records, t.Config.RetentionTime)
-			}
-			bytes += n * float64(p.RecordSize.Mean) * p.Config.CompressionRatio / float64(len(written))
+	for _, in := range spec.Inflows(topic) {
+		records := workload.NewCurve(in.Producer.Rate, spec.Duration)
+		n := records.Integral(records.End())
+		if t.Config.RetentionTime != scenarios.Forever {
+			n = keptAtOnce(records, t.Config.RetentionTime)
 		}
+		bytes += n * in.RecordSize * in.Share
 	}
 	if t.Config.RetentionBytes != scenarios.Unbounded {
 		bytes = min(bytes, float64(t.Config.RetentionBytes)*float64(t.Partitions))

@@ -105,16 +105,13 @@ func (d *Demand) busy(spec *scenarios.Spec, g *scenarios.Group) float64 {
 	return records * g.Processing.Takes().Seconds() / float64(max(1, g.Processing.Threads))
 }
 
-// recordOf is the mean size of a topic's records; that of all topics where only groups write to it.
+// recordOf is the mean size of a topic's records; that of all topics if it gets none.
 func (d *Demand) recordOf(spec *scenarios.Spec, topic int) float64 {
 	bytes, records := 0.0, 0.0
-	for i := range spec.Producers {
-		p := &spec.Producers[i]
-		if writes := p.Writes(); slices.Contains(writes, topic) {
-			curve := workload.NewCurve(p.Rate, spec.Duration)
-			n := curve.Integral(curve.End()) / float64(len(writes))
-			bytes, records = bytes+n*float64(p.RecordSize.Mean)*p.Config.CompressionRatio, records+n
-		}
+	for _, in := range spec.Inflows(topic) {
+		curve := workload.NewCurve(in.Producer.Rate, spec.Duration)
+		n := curve.Integral(curve.End()) * in.Share
+		bytes, records = bytes+n*in.RecordSize, records+n
 	}
 	if records == 0 {
 		return float64(d.Record)

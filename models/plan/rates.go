@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -35,11 +36,13 @@ func Blanks(source string) []scenarios.Override {
 }
 
 // Rates are changes that give a scenario in which nothing is written a load: to its producers, or where it has none to
-// new ones, so much together, each by the partitions of its topic.
+// new ones, so much together, each by the partitions of its topic. total is what brokers receive, after compression.
 func Rates(spec *scenarios.Spec, total unit.ByteRate, record unit.Bytes) []scenarios.Override {
 	writers, partitions := make([]string, len(spec.Topics)), 0
+	ratios := slices.Repeat([]float64{1}, len(spec.Topics))
 	for i := range spec.Producers {
-		writers[spec.Producers[i].Topic] = spec.Producers[i].Name
+		p := &spec.Producers[i]
+		writers[p.Topic], ratios[p.Topic] = p.Name, p.Config.CompressionRatio
 	}
 	if len(spec.Producers) == 0 {
 		for t := range spec.Topics {
@@ -57,7 +60,7 @@ func Rates(spec *scenarios.Spec, total unit.ByteRate, record unit.Bytes) []scena
 		if name == "" {
 			continue
 		}
-		rate := written(float64(total)/1e6*float64(spec.Topics[t].Partitions)/float64(partitions)) + " MB/s"
+		rate := written(float64(total)/1e6*float64(spec.Topics[t].Partitions)/float64(partitions)/ratios[t]) + " MB/s"
 		if len(spec.Producers) > 0 {
 			changes = append(changes, scenarios.Override{Path: "producers." + name + ".rate", Value: rate})
 			continue

@@ -57,19 +57,9 @@ func topicDemand(spec *scenarios.Spec, topic int) Demand {
 // produced is what comes to a topic at the peak of every producer, with what groups copy into it.
 func produced(spec *scenarios.Spec, topic int) unit.ByteRate {
 	sum := unit.ByteRate(0)
-	for i := range spec.Producers {
-		p := &spec.Producers[i]
-		if topics := p.Writes(); slices.Contains(topics, topic) {
-			c := workload.NewCurve(p.Rate, spec.Duration)
-			sum += unit.ByteRate(float64(c.MaxRate(0, c.End())) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio / float64(len(topics)))
-		}
-	}
-	for i := range spec.Groups {
-		if to := spec.Groups[i].Forward; to != nil && *to == topic {
-			for _, t := range spec.Groups[i].Topics { // no circle: the language refuses them
-				sum += produced(spec, t)
-			}
-		}
+	for _, in := range spec.Inflows(topic) {
+		c := workload.NewCurve(in.Producer.Rate, spec.Duration)
+		sum += unit.ByteRate(float64(c.MaxRate(0, c.End())) * in.RecordSize * in.Share)
 	}
 	return sum
 }

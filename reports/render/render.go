@@ -48,8 +48,11 @@ func Terminal(w io.Writer, set *result.Set, options TerminalOptions) error {
 		p.operator()
 		options.More = ""
 	}
-	if set.About.Settings != "" || options.More != "" {
+	if set.About.Compression != "" || set.About.Settings != "" || options.More != "" {
 		p.line("")
+	}
+	if set.About.Compression != "" {
+		p.paragraph("", faint, set.About.Compression)
 	}
 	if set.About.Settings != "" {
 		p.paragraph("", faint, "Settings: "+set.About.Settings+".")

@@ -142,6 +142,9 @@ func scenarioBlocks(about *result.About, hash string) []block {
 		list := slices.Clone(about.Overrides)
 		blocks = append(blocks, marked("With other values: ", unsure, strings.Join(list, ", ")))
 	}
+	if about.Compression != "" {
+		blocks = append(blocks, marked("", faint, about.Compression))
+	}
 	if hash != "" {
 		blocks = append(blocks, marked("Spec: ", faint, "SHA-256 "+hash))
 	}

@@ -16,7 +16,8 @@ type About struct {
 	Duration    time.Duration
 	Warmup      time.Duration // left out of latency, lag and stall
 	Begins      string        // what the clock shows when the run begins, as table.Moment writes it; "" if no trace says so
-	RecordSize  float64       // the mean of records, in bytes; 0 where producers differ
+	RecordSize  float64       // the mean of records after compression, in bytes; 0 where producers differ
+	Compression string        // the compression ratios that were applied, as a sentence; "" if nothing is compressed
 	Settings    string        // how many of Kafka's settings are from where; "" if no other file has any
 	Faults      []Fault       // in the scenario's order
 	Random      []string      // faults that come at random, in words: "broker crash: each broker, at random"
@@ -43,7 +44,7 @@ const NotHealed time.Duration = -1
 func AboutSpec(spec *scenarios.Spec) About {
 	a := About{
 		Description: spec.Description, Text: spec.Text, Duration: spec.Duration, Warmup: spec.Warmup, Begins: spec.Begins(), Doubts: spec.Doubts(),
-		RecordSize: recordSize(spec),
+		RecordSize: recordSize(spec), Compression: spec.CompressionNote(),
 	}
 	if len(spec.Files) > 0 {
 		if words, files := spec.Basis(); files {
@@ -68,9 +69,9 @@ func AboutSpec(spec *scenarios.Spec) About {
 	return a
 }
 
-// recordSize is the mean size of records, if all producers have the same.
+// recordSize is the mean size of records as brokers receive them, if all producers have the same.
 func recordSize(spec *scenarios.Spec) float64 {
-	size := func(p scenarios.Producer) float64 { return float64(p.RecordSize.Mean) }
+	size := func(p scenarios.Producer) float64 { return float64(p.RecordSize.Mean) * p.Config.CompressionRatio }
 	if len(spec.Producers) == 0 || slices.ContainsFunc(spec.Producers, func(p scenarios.Producer) bool { return size(p) != size(spec.Producers[0]) }) {
 		return 0
 	}

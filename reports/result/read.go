@@ -94,6 +94,7 @@ type (
 		Warmup      Figure      `json:"warmup"`
 		Begins      string      `json:"begins,omitempty"`
 		RecordSize  Figure      `json:"record_size,omitempty"`
+		Compression string      `json:"compression,omitempty"`
 		Settings    string      `json:"settings,omitempty"`
 		Faults      []fileFault `json:"faults"`
 		Random      []string    `json:"random_faults,omitempty"`

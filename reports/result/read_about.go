@@ -8,7 +8,7 @@ func (f *fileAbout) about(p *problems) About {
 		return About{} // of a version that did not write it
 	}
 	a := About{
-		Description: f.Description, Text: f.Text, Overrides: f.Overrides,
+		Description: f.Description, Text: f.Text, Overrides: f.Overrides, Compression: f.Compression,
 		Duration: duration(f.Duration), Warmup: duration(f.Warmup), Random: f.Random, Doubts: f.Doubts, Begins: f.Begins, RecordSize: float64(f.RecordSize), Settings: f.Settings,
 	}
 	if !(f.Duration > 0) || !(f.Warmup >= 0) {

@@ -56,7 +56,7 @@ func (a *About) file() *fileAbout {
 	f := &fileAbout{
 		Description: a.Description, Duration: Figure(a.Duration.Seconds()), Warmup: Figure(a.Warmup.Seconds()), Begins: a.Begins,
 		RecordSize: Figure(a.RecordSize), Settings: a.Settings, Faults: []fileFault{}, Random: a.Random, Doubts: a.Doubts,
-		Overrides: listed(a.Overrides), Text: a.Text,
+		Overrides: listed(a.Overrides), Text: a.Text, Compression: a.Compression,
 	}
 	for _, x := range a.Faults {
 		until := NoFigure()

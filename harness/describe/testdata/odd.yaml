@@ -54,6 +54,7 @@ producers:
     instances: 1        # a guess
     rate: fill-in       # records a second
     record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: moving
@@ -61,6 +62,7 @@ producers:
     instances: 1        # a guess
     rate: fill-in       # records a second
     record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: on-a-dead-one
@@ -68,6 +70,7 @@ producers:
     instances: 1        # a guess
     rate: fill-in       # records a second
     record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
 

@@ -30,6 +30,7 @@ producers:
     instances: 1        # a guess
     rate: 3000/s         # 30000 records in 10s
     record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
 

@@ -32,6 +32,7 @@ producers:
     instances: 1        # a guess
     rate: {shape: trace, file: "mine.measured.csv", column: 'topic="events"'}  # 600/s on average
     record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   # Nobody wrote to idle within 24 h.

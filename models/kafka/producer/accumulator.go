@@ -132,10 +132,18 @@ func (a *accumulator) append(b BatchID, r Record) (previous int32) {
 // estimate is how large Java takes a batch with raw bytes of records to be
 // (MemoryRecordsBuilder.estimatedBytesWritten).
 func (a *accumulator) estimate(raw unit.Bytes) unit.Bytes {
-	if ratio := a.config.CompressionRatio; ratio != 1 {
-		raw = unit.Bytes(float64(raw) * ratio * javaCompressionSafety)
+	if a.config.CompressionRatio != 1 {
+		raw = unit.Bytes(EstimatedSize(a.config, float64(raw)))
 	}
 	return javaBatchOverhead + raw
+}
+
+// EstimatedSize is the room that the Java client reserves in a batch for raw bytes of records.
+func EstimatedSize(c *scenarios.ProducerConfig, raw float64) float64 {
+	if c.CompressionRatio == 1 {
+		return raw
+	}
+	return raw * c.CompressionRatio * javaCompressionSafety
 }
 
 // wireSize is the size of a batch in a request.

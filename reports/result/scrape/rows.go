@@ -170,19 +170,21 @@ func takenIn(bytes bool) rows {
 	}
 }
 
-// RecordBytes is the mean size of a topic's records in its log, of all producers where none writes to it.
+// RecordBytes is the mean size of a topic's records in its log, or of all producers' records if the topic gets none.
 func RecordBytes(spec *scenarios.Spec, topic int) float64 {
-	var bytes, records [2]float64
-	for i := range spec.Producers {
-		p := &spec.Producers[i]
-		rate, own := max(float64(p.Rate.Peak), 1), int(Flag(slices.Contains(p.Writes(), topic)))
-		bytes[own] += rate * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
-		records[own] += rate
+	inflows := spec.Inflows(topic)
+	if len(inflows) == 0 {
+		for i := range spec.Producers {
+			p := &spec.Producers[i]
+			inflows = append(inflows, scenarios.Inflow{Producer: p, Share: 1, RecordSize: float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
+		}
 	}
-	if records[1] > 0 {
-		return bytes[1] / records[1]
+	var bytes, records float64
+	for _, in := range inflows {
+		rate := max(float64(in.Producer.Rate.Peak)*in.Share, 1)
+		bytes, records = bytes+rate*in.RecordSize, records+rate
 	}
-	return bytes[0] / max(records[0], 1)
+	return bytes / max(records, 1)
 }
 
 // eachCopy has a row for each replica, at its broker.
