@@ -50,6 +50,12 @@ func (k TargetKind) String() string {
 	return "unknown target"
 }
 
+// NamesClients reports whether a target names particular clients, as opposed to servers or all
+// clients.
+func (t *Target) NamesClients() bool {
+	return t.Kind == TargetMember || t.Kind == TargetProducer || t.Kind == TargetService || t.Kind == TargetNode
+}
+
 // written is a target's text taken apart, before its names are looked up.
 type written struct {
 	kind   TargetKind

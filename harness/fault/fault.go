@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -101,6 +102,9 @@ func Refused(spec *scenarios.Spec) []string {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		why := f.Kind.Traits().Unmeasured
+		if t := namedClient(f); t != nil {
+			why = "a network fault cannot be limited to " + spec.TargetWords(t) + ", because all clients connect from one address; name clients instead, or use consumer_pause"
+		}
 		if f.Process != nil {
 			why = "random faults are not measured; give it a time (at: ...)"
 		}
@@ -112,6 +116,19 @@ func Refused(spec *scenarios.Spec) []string {
 		words = append(words, "disks with a size (hardware.disk): all containers write to one file system")
 	}
 	return words
+}
+
+// namedClient returns the first target of a network fault that names particular clients, or nil.
+func namedClient(f *scenarios.Fault) *scenarios.Target {
+	if f.Kind.Traits().Hits != scenarios.Links {
+		return nil
+	}
+	for _, t := range slices.Concat([]scenarios.Target{f.Target}, f.Between[0], f.Between[1]) {
+		if t.NamesClients() {
+			return &t
+		}
+	}
+	return nil
 }
 
 // An Executor does a scenario's faults to a site.

@@ -210,16 +210,11 @@ func nodesOf(parties []Party, brokers []int) (nodes []int) {
 // against everybody else.
 func (e *Executor) sides(ctx context.Context, f *scenarios.Fault) (sides [2][]Party, why string, err error) {
 	if len(f.Between[0]) == 0 {
-		nodes, why, err := e.resolve(ctx, f, &f.Target)
-		for _, n := range nodes {
-			sides[0] = append(sides[0], Party{Node: n})
-		}
+		sides[0], why, err = e.parties(ctx, f, []scenarios.Target{f.Target})
 		for _, n := range e.everybody() {
-			if !slices.Contains(nodes, n) {
-				sides[1] = append(sides[1], Party{Node: n})
-			}
+			sides[1] = append(sides[1], Party{Node: n})
 		}
-		sides[1] = append(sides[1], Party{Clients: true})
+		sides[1] = slices.DeleteFunc(append(sides[1], Party{Clients: true}), func(p Party) bool { return slices.Contains(sides[0], p) })
 		return sides, why, err
 	}
 	for s := range sides {

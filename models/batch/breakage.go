@@ -2,7 +2,6 @@ package batch
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -314,100 +313,10 @@ func (w *breakage) wipe(b nodeID) {
 	}
 }
 
-// beginLinkFault cuts or degrades the links between two sets of nodes.
-func (w *breakage) beginLinkFault(now sim.Time, i int32, f *scenarios.Fault, a *activeFault) {
-	sides, why := w.sides(f)
-	if why != "" {
-		w.skip(i, f, why)
-		return
-	}
-	n := w.plan.servers + 1
-	for _, x := range sides[0] {
-		for _, y := range sides[1] {
-			if x != y {
-				a.links = append(a.links, x*n+y, y*n+x)
-			}
-		}
-	}
-	w.tellLinkFault(now, i, sides, true)
-	for _, l := range a.links {
-		w.changeLink(l, f, 1)
-	}
-	w.linkFaults++
-	if cuts(f) {
-		w.afterCut(now)
-	}
-}
-
-// cuts says whether nothing at all gets through.
-func cuts(f *scenarios.Fault) bool {
-	return f.Kind == scenarios.NetworkPartition || (f.Kind == scenarios.NetworkLoss && f.Loss >= 1)
-}
-
-// changeLink adds (sign 1) or takes away (-1) a fault of one directed link.
-func (w *breakage) changeLink(l int, f *scenarios.Fault, sign int) {
-	link := &w.links[l]
-	if cuts(f) {
-		link.cuts += int32(sign)
-		return
-	}
-	switch f.Kind { //nolint:exhaustive // only the kinds that a link can have come here
-	case scenarios.NetworkDelay:
-		link.delay += time.Duration(sign) * f.Delay
-		link.jitter += time.Duration(sign) * f.Jitter
-	case scenarios.NetworkLoss:
-		// Independent losses multiply what gets through.
-		through := (1 - link.loss) * math.Pow(1-f.Loss, float64(sign))
-		link.loss = min(1, max(0, 1-through))
-		if sign < 0 && link.loss < 1e-12 {
-			link.loss = 0
-		}
-	default:
-	}
-}
-
-// sides are the classes of nodes on both sides of a link fault; a single target
-// stands against everybody else.
-func (w *breakage) sides(f *scenarios.Fault) (sides [2][]int, why string) {
-	if len(f.Between[0]) == 0 {
-		if sides[0], why = w.classes(f, &f.Target); why != "" {
-			return sides, why
-		}
-		for c := range w.plan.servers + 1 {
-			if !slices.Contains(sides[0], c) {
-				sides[1] = append(sides[1], c)
-			}
-		}
-		return sides, ""
-	}
-	for s := range sides {
-		for k := range f.Between[s] {
-			classes, why := w.classes(f, &f.Between[s][k])
-			if why != "" {
-				return sides, why
-			}
-			sides[s] = append(sides[s], classes...)
-		}
-	}
-	return sides, ""
-}
-
-// classes are the classes of the nodes that a target names.
-func (w *breakage) classes(f *scenarios.Fault, t *scenarios.Target) (classes []int, why string) {
-	if t.Kind == scenarios.TargetClients {
-		return []int{w.plan.servers}, ""
-	}
-	nodes, why := w.resolve(f, t)
-	for _, n := range nodes {
-		classes = append(classes, w.class(n))
-	}
-	return classes, why
-}
-
 // healLinks ends a link fault.
 func (w *breakage) healLinks(now sim.Time, f *scenarios.Fault, a *activeFault) {
 	for _, l := range a.links {
-		w.changeLink(l, f, -1)
+		w.links[l].change(f, -1)
 	}
 	if cuts(f) {
 		for b := range w.brokers {
@@ -419,7 +328,7 @@ func (w *breakage) healLinks(now sim.Time, f *scenarios.Fault, a *activeFault) {
 			w.reconnectMetadata(now, nodeID(b))
 		}
 	}
-	a.links = a.links[:0]
+	a.links = nil
 	w.linkFaults--
 }
 

@@ -290,7 +290,7 @@ func (w *cluster) reassess(now sim.Time, p kafka.PartitionID) {
 	if s.Leader != kafka.NoReplica {
 		leader := nodeID(w.assigned[p][s.Leader]) - 1
 		is.Led = w.processes[leader].up && w.brokers[leader].epoch != kafka.NoBrokerEpoch
-		is.Answers = w.answers(leader) && w.reachable(nodeID(w.plan.producerAt), leader)
+		is.Answers = w.answers(leader) && w.producersReach(w.plan.partitions[p].topic, leader)
 		for i, id := range w.assigned[p] {
 			if b := nodeID(id) - 1; s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!w.answers(b) || !w.reachable(b, leader)) {
 				is.Silent = true

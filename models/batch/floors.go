@@ -118,8 +118,8 @@ type network struct {
 	processes   []process
 	rack        []int32 // of each node
 	netStreams  []rng.Stream
-	fetcherAt   int32 // where fetchers' streams begin
-	links       []linkFault
+	fetcherAt   int32       // where fetchers' streams begin
+	links       []linkFault // by link; nil until the first network fault
 	linkFaults  int
 	stuck       []msgID
 	connections connections

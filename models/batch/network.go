@@ -67,22 +67,9 @@ func newLatencyTable(law scenarios.Latency, share float64) *latencyTable {
 	return t
 }
 
-// class is the row of a node in the matrices of cuts and link faults: a server
-// has its own, all clients share one.
+// class is the row of a node in the matrix of round-trip times: each server has its own, and
+// all clients share one.
 func (w *network) class(node nodeID) int { return min(int(node), w.plan.servers) }
-
-// link is the index of a directed pair of classes.
-func (w *network) link(from, to nodeID) int {
-	return w.class(from)*(w.plan.servers+1) + w.class(to)
-}
-
-// A linkFault is what is wrong between two classes of nodes.
-type linkFault struct {
-	cuts   int32 // faults that cut it
-	loss   float64
-	delay  time.Duration
-	jitter time.Duration
-}
 
 // send lets a process send a message from ready on.
 func (w *network) send(id msgID, ready sim.Time) {
@@ -188,9 +175,10 @@ func (w *network) delayBetween(from, to nodeID, stream int32) time.Duration {
 
 // delayDrawn is the delay that a random word stands for.
 func (w *network) delayDrawn(from, to nodeID, word uint64) time.Duration {
-	table := w.shared.rtts[w.link(from, to)].cross
+	rtt := &w.shared.rtts[w.class(from)*(w.plan.servers+1)+w.class(to)]
+	table := rtt.cross
 	if w.rack[from] == w.rack[to] {
-		table = w.shared.rtts[w.link(from, to)].same
+		table = rtt.same
 	}
 	return time.Duration(table[word>>(64-latencyBits)])
 }
@@ -210,7 +198,7 @@ func (w *network) windowWait(m *message, window int64) time.Duration {
 	}
 	rtt := 2 * w.latency(m)
 	if w.linkFaults > 0 {
-		rtt += w.links[w.link(m.from, m.to)].delay + w.links[w.link(m.to, m.from)].delay
+		rtt += 2 * w.links[w.link(m.from, m.to)].delay
 	}
 	wait := rtt - w.machines.host.Hardware(int(b)).NetworkBurst.TimeFor(unit.Bytes(window))
 	return time.Duration(rounds) * max(0, wait)
@@ -230,21 +218,6 @@ func (w *network) window(m *message) int64 {
 		return brokerWindow
 	}
 	return consumerWindow
-}
-
-// linkDelay is what a faulty link adds: its delay, and the retransmissions of
-// what it lost (each loses again with the same probability).
-func (w *network) linkDelay(f *linkFault, stream int32) time.Duration {
-	s := &w.netStreams[stream]
-	d := f.delay
-	if f.jitter > 0 {
-		d += s.UniformDuration(-f.jitter, f.jitter)
-	}
-	lost := time.Duration(0) // for which it has been
-	for f.loss > 0 && lost < time.Minute && s.Float64() < f.loss {
-		lost = max(tcpRetransmit, 2*lost)
-	}
-	return max(d+lost, 0)
 }
 
 // A tcpTimer is how a kernel repeats what is not acknowledged: after first, as often
@@ -328,11 +301,6 @@ func (w *network) reconnects(stream int32, node nodeID, from, heal sim.Time, tur
 func (w *network) kernelPhase(node nodeID) time.Duration {
 	clock := rng.New(w.seed, nameOf("kernel", w.class(node)+1), "clock")
 	return clock.UniformDuration(0, kernelTick*kernelLevel*kernelLevel*kernelLevel)
-}
-
-// reachable says whether nothing cuts the way between two nodes.
-func (w *network) reachable(a, b nodeID) bool {
-	return w.linkFaults == 0 || (w.links[w.link(a, b)].cuts == 0 && w.links[w.link(b, a)].cuts == 0)
 }
 
 // lostOnTheWay says whether a message never left its sender: the process died

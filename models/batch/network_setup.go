@@ -34,7 +34,6 @@ func (w *network) resetNetwork() {
 	for i := range p.members {
 		w.rack[p.memberAt+i] = rackID(p.members[i].rack)
 	}
-	w.links = make([]linkFault, (p.servers+1)*(p.servers+1))
 	w.connections = newConnections(len(p.producers)+len(p.members), p.brokers)
 	w.resetStreams()
 }

@@ -199,19 +199,19 @@ func (t teller) tellFault(now sim.Time, index int32, node nodeID, begin bool) {
 	}
 }
 
-// tellLinkFault tells that a fault begins between two sets of classes of nodes.
-func (t teller) tellLinkFault(now sim.Time, index int32, sides [2][]int, begin bool) {
+// tellLinkFault records the start of a network fault and the nodes on its two sides.
+func (t teller) tellLinkFault(now sim.Time, index int32, sides [2]linkSide) {
 	if t.recorder == nil {
 		return
 	}
-	t.tellFault(now, index, nodeID(story.Nobody), begin)
+	t.tellFault(now, index, nodeID(story.Nobody), true)
 	f := &t.recorder.Faults[len(t.recorder.Faults)-1]
 	for s := range sides {
-		for _, class := range sides[s] {
-			if class == t.recorder.world.plan.servers {
-				class = story.Clients
-			}
-			f.Sides[s] |= 1 << uint(min(class, story.Clients))
+		if sides[s].allClients {
+			f.Sides[s] = append(f.Sides[s], story.Clients)
+		}
+		for _, node := range sides[s].nodes {
+			f.Sides[s] = append(f.Sides[s], int32(node))
 		}
 	}
 }

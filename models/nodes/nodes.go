@@ -168,6 +168,20 @@ func (p *Pools) Lose(now sim.Time, f *scenarios.Fault) (lost []Member, again sim
 	return lost, now.Add(min(x.is.EvictAfter, f.Duration))
 }
 
+// Colocated returns the members on the node that runs the first member of a group, including that
+// member. It returns none if that member is not running.
+func (p *Pools) Colocated(now sim.Time, group int) (members []Member) {
+	if p.Ready(Member{group, 0}) > now {
+		return nil
+	}
+	for _, m := range p.seats[group][0].node.members {
+		if m.Number != placeholder {
+			members = append(members, m)
+		}
+	}
+	return members
+}
+
 // Report writes into a sheet, which has its groups, what has been counted until the end of the run.
 func (p *Pools) Report(end sim.Time, s *tally.Sheet) {
 	if p == nil {

@@ -15,6 +15,7 @@ import (
 func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Duration) string {
 	all := producer.Config.Acks == scenarios.AcksAll
 	w := t.weigh(p, from, to)
+	t.weighProducerLinks(&w, p, producer, from, to)
 	if !all {
 		w.silent, w.apart, w.refused = 0, 0, 0
 	}
@@ -125,7 +126,9 @@ func (t *teller) slowed(p int32, from, to time.Duration) bool {
 		}
 		switch t.Spec.Faults[f.Index].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
 		case scenarios.NetworkDelay, scenarios.NetworkLoss:
-			return true
+			if !t.hitsOnlyNamedClients(f) {
+				return true
+			}
 		case scenarios.SlowDisk:
 			if t.concerns(p, f.Node) || t.Spec.Clusters[0].Brokers[f.Node].Hardware.DiskShared {
 				return true

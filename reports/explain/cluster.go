@@ -287,6 +287,9 @@ func (t *teller) partsSome(p, index int32) bool {
 		if f.Index != index || !f.Begin {
 			continue
 		}
+		if t.hitsClientOf(f, p) {
+			return true
+		}
 		for k, a := range classes {
 			for _, b := range classes[:k] {
 				if f.Parts(a, b) {
@@ -366,10 +369,6 @@ func (t *teller) targetWords(x *scenarios.Target) string {
 		return fmt.Sprintf("follower of %s-%d", t.Spec.Topics[x.Topic].Name, x.Partition)
 	case scenarios.TargetActiveController:
 		return "active controller"
-	case scenarios.TargetMember:
-		return fmt.Sprintf("member %d of %s", x.Node, t.Spec.Groups[x.Group].Name)
-	case scenarios.TargetProducer:
-		return "producer " + t.Spec.Producers[x.Producer].Name
 	case scenarios.TargetRack:
 		return "rack " + x.Rack
 	case scenarios.TargetRandomBroker:
@@ -378,7 +377,7 @@ func (t *teller) targetWords(x *scenarios.Target) string {
 		return "each broker"
 	case scenarios.TargetClients:
 		return "clients"
-	case scenarios.TargetService, scenarios.TargetNode:
+	case scenarios.TargetMember, scenarios.TargetProducer, scenarios.TargetService, scenarios.TargetNode:
 		return t.Spec.TargetWords(x)
 	case scenarios.NoTarget:
 	}

@@ -137,6 +137,9 @@ func (t *teller) blameLag(w *wait, group int32) string {
 	if class := t.blameCopy(w, g, most); class != "" {
 		return class
 	}
+	if class := t.blameConsumerLinks(w, owners, most, busy); class != "" {
+		return class
+	}
 	switch {
 	case owner < 0 && len(t.shares(group, w.to)) == 0:
 		t.told.Why = fmt.Sprintf("%s had no member for %s", g.Name, span(unowned))
@@ -187,7 +190,7 @@ func (t *teller) ruleLag() {
 	case "silent member", "rebalance":
 		t.rule("A partition has no owner from the moment its member leaves, or is removed after session.timeout.ms, until all members have joined again and the new owner has its share.",
 			"clients/.../consumer/internals/AbstractCoordinator.java")
-	case classQuota: // which has its own
+	case classQuota, classConsumerNetwork: // which have their own
 	case "never written", "not written":
 		t.rule("Who copies records commits only what the other topic has, reads on only while its producer takes records, and fails at one that can never be written.",
 			"connect/.../runtime/AbstractWorkerSourceTask.java, sendRecords")
@@ -210,7 +213,7 @@ func (t *teller) cureLag(g *scenarios.Group, p int32) {
 		offers = []func(*scene) []Cure{deadLetters, laterRetries}
 	case "retries":
 		offers = []func(*scene) []Cure{fewerRetries, moreMembers, widerAutoscaler}
-	case "nothing broken", "not written", classQuota:
+	case "nothing broken", "not written", classQuota, classConsumerNetwork:
 		offers = nil
 	case "never written":
 		offers = nil

@@ -79,7 +79,7 @@ func suffered() map[string]string {
 func cutOff(whom string) string {
 	one, others, _ := strings.Cut(whom, " from ")
 	was := " was "
-	if strings.Contains(one, ", ") || one == "clients" {
+	if strings.Contains(one, ", ") || one == "clients" || strings.HasPrefix(one, "members of ") {
 		was = " were "
 	}
 	return and(one) + was + "cut off from " + and(others)

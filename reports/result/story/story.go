@@ -4,6 +4,7 @@
 package story
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -340,17 +341,20 @@ type Fault struct {
 	Index int32 // in Spec.Faults
 	Node  int32
 	Begin bool
-	// Sides are, of a fault of the network, the classes of nodes on both sides of it:
-	// a bit for each server, and Clients for all clients together.
-	Sides [2]uint64
+	// Sides are the nodes on the two sides of a network fault, in ascending order. A side that
+	// contains every client also lists Clients.
+	Sides [2][]int32
 }
 
-// Clients is the bit of all clients in Sides, and of servers beyond the 63rd.
-const Clients = 63
+// Clients stands for all clients together in Fault.Sides.
+const Clients int32 = -2
 
-// Parts reports whether a fault of the network stands between two classes of nodes.
+// Parts reports whether a network fault affects the link between two nodes. Either may be Clients.
 func (f *Fault) Parts(a, b int32) bool {
-	has := func(side int, class int32) bool { return f.Sides[side]&(1<<uint(min(class, Clients))) != 0 }
+	has := func(side int, node int32) bool {
+		_, found := slices.BinarySearch(f.Sides[side], node)
+		return found
+	}
 	return has(0, a) && has(1, b) || has(0, b) && has(1, a)
 }
 

@@ -1,0 +1,123 @@
+package batch
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/nodes"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A linkSide is one side of a network fault.
+type linkSide struct {
+	nodes      []nodeID // ascending, so servers come first
+	allClients bool     // the scenario names the clients as a whole
+}
+
+// beginLinkFault blocks or degrades the links between the two sides of a fault. A link belongs to
+// a node and not to its process, so the fault also applies to a client that starts later.
+func (w *breakage) beginLinkFault(now sim.Time, i int32, f *scenarios.Fault, a *activeFault) {
+	sides, why := w.sides(now, f)
+	if why != "" {
+		w.skip(i, f, why)
+		return
+	}
+	if a.links = w.linksBetween(sides); len(a.links) == 0 {
+		w.skip(i, f, "no connection runs between its two sides; clients connect only to brokers")
+		return
+	}
+	if w.links == nil {
+		w.links = make([]linkFault, w.plan.nodes*w.plan.servers)
+	}
+	w.tellLinkFault(now, i, sides)
+	for _, l := range a.links {
+		w.links[l].change(f, 1)
+	}
+	w.linkFaults++
+	if cuts(f) {
+		w.afterCut(now)
+	}
+}
+
+// linksBetween returns each link between two sides once, even if the sides overlap.
+func (w *breakage) linksBetween(sides [2]linkSide) (links []int) {
+	for s := range sides {
+		for _, server := range sides[s].nodes {
+			if w.client(server) {
+				break
+			}
+			for _, other := range sides[1-s].nodes {
+				if other != server {
+					links = append(links, w.link(server, other))
+				}
+			}
+		}
+	}
+	slices.Sort(links)
+	return slices.Compact(links)
+}
+
+// sides resolves the two sides of a network fault, or returns why a target names no node. A fault
+// with a single target has all other nodes on its second side.
+func (w *breakage) sides(now sim.Time, f *scenarios.Fault) (sides [2]linkSide, why string) {
+	if len(f.Between[0]) > 0 {
+		if sides[0], why = w.side(now, f, f.Between[0]); why == "" {
+			sides[1], why = w.side(now, f, f.Between[1])
+		}
+		return sides, why
+	}
+	sides[0], why = w.side(now, f, []scenarios.Target{f.Target})
+	sides[1].allClients = !sides[0].allClients && !f.Target.NamesClients()
+	for n := range nodeID(w.plan.nodes) {
+		if _, named := slices.BinarySearch(sides[0].nodes, n); !named {
+			sides[1].nodes = append(sides[1].nodes, n)
+		}
+	}
+	return sides, why
+}
+
+// side resolves the targets on one side of a network fault.
+func (w *breakage) side(now sim.Time, f *scenarios.Fault, targets []scenarios.Target) (side linkSide, why string) {
+	for k := range targets {
+		named, why := w.endpoints(now, f, &targets[k])
+		if why != "" {
+			return side, why
+		}
+		side.allClients = side.allClients || targets[k].Kind == scenarios.TargetClients
+		side.nodes = append(side.nodes, named...)
+		for _, n := range named {
+			// A member that forwards or retries records has a producer in the same process.
+			if i := w.memberOf(n); i >= 0 && w.plan.members[i].writer >= 0 {
+				side.nodes = append(side.nodes, w.producerNode(w.plan.members[i].writer))
+			}
+		}
+	}
+	slices.Sort(side.nodes)
+	side.nodes = slices.Compact(side.nodes)
+	return side, ""
+}
+
+// endpoints returns the nodes that one target of a network fault names, or why there are none.
+func (w *breakage) endpoints(now sim.Time, f *scenarios.Fault, t *scenarios.Target) (named []nodeID, why string) {
+	switch t.Kind { //nolint:exhaustive // the other targets mean the same for every kind of fault
+	case scenarios.TargetClients:
+		for n := w.plan.servers; n < w.plan.nodes; n++ {
+			named = append(named, nodeID(n))
+		}
+	case scenarios.TargetService:
+		// A service connects to Kafka through the producer that it publishes with, if it has one.
+		if producer := w.plan.spec.Services[t.Service].Publishes; producer != nil {
+			named = w.named(f, &scenarios.Target{Kind: scenarios.TargetProducer, Producer: *producer, Node: t.Node})
+		}
+	case scenarios.TargetNode:
+		for _, m := range w.consumers.nodes.Colocated(now, t.Group) {
+			named = append(named, w.nodeOfMember(m))
+		}
+		if len(named) == 0 {
+			why = nodes.Nowhere
+		}
+	default:
+		return w.resolve(f, t)
+	}
+	return named, why
+}
