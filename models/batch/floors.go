@@ -178,6 +178,11 @@ type logs struct {
 
 	resigned []replicaID // replicas that have just lost the leadership
 	spare    []memberID
+
+	// Scratch space for ordering fetch sessions.
+	followerOrder sessionOrder[replicaID]
+	consumerOrder sessionOrder[kafka.PartitionID]
+	sessionRanks  sessionRanks
 }
 
 // requests is brokers' answers to producers and to followers.

@@ -210,10 +210,19 @@ func (w *logs) answerConsume(now sim.Time, id msgID) {
 	member := &w.consumers.members[w.memberOf(m.from)]
 	config, client := &member.config.Config, w.quotas.groups[member.group]
 	bytes := 60 + 40*int64(len(m.parts))
-	records, cut := w.fillConsume(m, config, min(int64(config.FetchMaxBytes), client.FetchLimit()-bytes))
+	s := &member.sources[m.to]
+	w.sessionRanks.sort(m.parts, s.order, len(w.plan.partitions))
+	records, cut, full := w.fillConsume(m, config, min(int64(config.FetchMaxBytes), client.FetchLimit()-bytes))
 	ready := now
 	if client != nil && w.throttleFetch(now, client, m, records+cut) {
 		records = 0
+	}
+	// The order does not matter until a response has had no room for a partition.
+	if full || len(s.order) > 0 {
+		for k := range m.parts {
+			w.consumerOrder.add(m.parts[k].partition, m.parts[k].high > m.parts[k].low)
+		}
+		s.order = w.consumerOrder.finish(s.order)
 	}
 	for k := range m.parts {
 		if p := &m.parts[k]; p.high > p.low {
@@ -225,7 +234,8 @@ func (w *logs) answerConsume(now sim.Time, id msgID) {
 
 // fillConsume puts batches into an answer, up to a limit but one at least, and returns their bytes. A broker cuts a log
 // at the byte, so that cut more belong to batches that do not fit (FileRecords.slice): clients drop those, and quotas count them.
-func (w *logs) fillConsume(m *message, config *scenarios.ConsumerConfig, limit int64) (total, cut int64) {
+// The response is full if a partition with readable records got none.
+func (w *logs) fillConsume(m *message, config *scenarios.ConsumerConfig, limit int64) (total, cut int64, full bool) {
 	m.entries = m.entries[:0]
 	for k := range m.parts {
 		p := &m.parts[k]
@@ -250,9 +260,9 @@ func (w *logs) fillConsume(m *message, config *scenarios.ConsumerConfig, limit i
 		}
 		bytes, left := w.fillPart(m, p, rep, end, int64(config.PartitionFetchMax), limit-total, total == 0)
 		cut, total = cut+max(0, min(left, limit-total-bytes-cut)), total+bytes
-		p.high = int32(len(m.entries))
+		p.high, full = int32(len(m.entries)), full || bytes == 0
 	}
-	return total, cut
+	return total, cut, full
 }
 
 // fillPart puts in the batches of one partition below an offset: up to its own limit but one at least, and as far as the answer

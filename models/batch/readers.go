@@ -171,6 +171,10 @@ type source struct {
 	holds    bool          // data of a partition that the broker leads is buffered
 	patience time.Duration // with that request
 	peer     peer          // kgo: the connection for fetches
+
+	// order is the order of the partitions in the broker's fetch session. It is empty while every
+	// response has had room for all of them.
+	order []kafka.PartitionID
 }
 
 // A chunk is fetched data of one partition that waits to be handed out.

@@ -183,7 +183,6 @@ func (w *requests) answerFetch(now sim.Time, f fetcherID, id msgID) {
 	m.entries = m.entries[:0]
 	room := int64(config.ReplicaFetchResponseMax)
 	total, throttled, ready := int64(0), int64(0), now
-	rest, again := s.scratch[:0], s.again[:0]
 	for _, fid := range s.news {
 		rep := &w.replicas[fid]
 		if rep.fetcher != f || !rep.news {
@@ -209,17 +208,13 @@ func (w *requests) answerFetch(now sim.Time, f fetcherID, id msgID) {
 		total += n
 		throttled += n * int64(lead.throttled&throttledLeader)
 		ready = max(ready, w.load(now, lead, m.entries[m.parts[len(m.parts)-1].low:]))
-		switch {
-		case m.parts[len(m.parts)-1].to == lead.log.end:
+		if m.parts[len(m.parts)-1].to == lead.log.end {
 			rep.news = false
-		case n > 0:
-			again = append(again, fid)
-		default:
-			rest = append(rest, fid)
+		} else {
+			w.followerOrder.add(fid, n > 0)
 		}
 	}
-	// Who was served goes to the end of the line (FetchSession, PartitionIterator).
-	s.scratch, s.news, s.again = s.news, append(rest, again...), again
+	s.news = w.followerOrder.finish(s.news)
 	if throttled > 0 {
 		w.throttles[s.leader].sent.Record(now, throttled)
 	}

@@ -144,10 +144,9 @@ type fetcher struct {
 	replicas         []replicaID
 	asks             []replicaID // replicas to name in the next request
 	news             []replicaID // at the leader: replicas with data or another HW to send
-	scratch          []replicaID
-	parked           msgID    // request that waits at the leader
-	parkedUntil      sim.Time // when it is answered without data
-	timer            bool     // an evFetcherTimeout is pending
+	parked           msgID       // request that waits at the leader
+	parkedUntil      sim.Time    // when it is answered without data
+	timer            bool        // an evFetcherTimeout is pending
 	inFlight         bool
 	socketTimer      bool // an evFetcherSocket is pending
 	sentAt           sim.Time
@@ -158,7 +157,6 @@ type fetcher struct {
 	busy             sim.Time      // appends what it got until then
 	outOfISR         int32         // replicas that may have to be proposed for the ISR
 	held             int           // replicas that back off
-	again            []replicaID
 	retryAt          sim.Time      // whole-request back-off
 	wakes            sim.Time      // when it looks again whether its throttle lets it ask
 	answered         int32         // the last session that the leader answered
