@@ -38,6 +38,8 @@ type Failing struct {
 	Pauses []time.Duration `json:",omitempty"` // before each further try; none: it is made at once, and so are all after it
 	Last   OnFailure       `json:",omitempty"` // when the try after the last pause has failed
 	Writer *Producer       `json:",omitempty"` // with which each member writes to the group's retry topic; nil: there is none
+	// Backoff follows from the group's framework. It is not part of the hash, so that stored scenarios keep theirs.
+	Backoff Backoff `json:"-"`
 }
 
 type fileFailures struct {

@@ -52,6 +52,7 @@ func (s *resolver) resolve() {
 	s.producers()
 	s.services()
 	s.groups()
+	s.backoffs()
 	s.requests()
 	s.warnOfServices()
 	s.faults()

@@ -158,7 +158,7 @@ func (m *memberState) doneBy(now sim.Time) workDone {
 	if m.processing && now > m.workFrom {
 		e.worked += now.Sub(m.workFrom)
 		for k := range m.polled {
-			if m.workFrom.Add(m.polled[k].done) <= now {
+			if m.workFrom.Add(m.polled[k].done) <= now && m.polled[k].trial != postponed {
 				e.records++
 			}
 		}

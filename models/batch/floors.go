@@ -69,6 +69,7 @@ type fromReaders interface {
 	commitFirst(now sim.Time, i memberID)
 	commitWork(now sim.Time, i memberID)
 	tryPolled(now sim.Time, i memberID)
+	planBackoff(now sim.Time, i memberID)
 	callFailed(now sim.Time, i memberID, r *polledRecord) (again sim.Time)
 	setAside(now sim.Time, i memberID)
 	seekBack(now sim.Time, i memberID)

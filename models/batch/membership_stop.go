@@ -23,7 +23,8 @@ func (w *membership) stopMember(now sim.Time, i memberID) {
 		return
 	}
 	m.stop = lastPoll
-	if !m.processing && m.committing == 0 {
+	// Spring's sleep ends when its container stops (ListenerUtils.stoppableSleep).
+	if (!m.processing || m.sleeps() && len(m.backoff.rest) == 0) && m.committing == 0 {
 		w.closeMember(now, i)
 	}
 }

@@ -97,7 +97,9 @@ type memberState struct {
 	handing    bool  // poll is returning records
 	polls      int64 // generation of the poll in hand
 	polled     []polledRecord
-	next, left int      // of polled, where records wait for services: the next to begin, and how many are not done
+	next, left int // of polled, where records wait for services: the next to begin, and how many are not done
+	toCall     int // of polled, how many are to be begun; the others are postponed
+	backoff    backoff
 	workFrom   sim.Time // beginning of the work on it
 	before     workDone // by then
 	downstream downstream

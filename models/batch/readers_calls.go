@@ -41,11 +41,12 @@ func (w *readers) resetServices() {
 func (w *readers) beginCalls(i memberID) {
 	m := &w.consumers.members[i]
 	m.polls++
-	m.next, m.left = 0, len(m.polled)
-	for k := range m.polled {
-		m.polled[k].begun, m.polled[k].done = endless, endless
+	m.toCall = 0
+	for ; m.toCall < len(m.polled) && m.polled[m.toCall].trial != postponed; m.toCall++ {
+		m.polled[m.toCall].begun, m.polled[m.toCall].done = endless, endless
 	}
-	for range min(max(1, m.config.Processing.Threads), len(m.polled)) {
+	m.next, m.left = 0, m.toCall
+	for range min(max(1, m.config.Processing.Threads), m.toCall) {
 		w.callNext(m.workFrom, i)
 	}
 }
@@ -88,7 +89,7 @@ func (w *readers) onAnswered(now sim.Time, i memberID, tag int64) {
 		}
 	}
 	r.done = now.Sub(m.workFrom)
-	if m.next < len(m.polled) {
+	if m.next < m.toCall {
 		w.callNext(now, i)
 	}
 	if m.left--; m.left == 0 {

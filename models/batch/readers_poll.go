@@ -148,6 +148,10 @@ func (w *readers) enterPoll(now sim.Time, i memberID) {
 		w.up.closeMember(now, i)
 		return
 	}
+	if m.backsOff(now) {
+		m.sleep(&w.engine)
+		return
+	}
 	m.processing = false
 	m.polling = true
 	w.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
@@ -279,8 +283,23 @@ func (w *readers) onPollDone(now sim.Time, i memberID, polls int64) {
 	if m.down || m.polls != polls || !m.processing {
 		return
 	}
-	w.forward(now, i)
-	w.deliver(now, i)
+	if m.sleeps() {
+		if m.wake() {
+			w.tellPoll(now, i)
+			w.beginWork(now, i)
+			return
+		}
+	} else {
+		w.forward(now, i)
+		if m.config.Processing.Failing.Sleeps() {
+			w.up.planBackoff(now, i)
+		}
+		w.deliver(now, i)
+	}
+	if len(m.backoff.rest) > 0 && !m.failed {
+		m.sleep(&w.engine)
+		return
+	}
 	if m.failed {
 		w.goBack(m)
 	} else if m.config.Processing.Failing != nil {

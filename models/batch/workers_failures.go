@@ -13,12 +13,13 @@ import (
 type trial uint8
 
 const (
-	succeeds trial = iota
-	repeats        // it fails, and is done again: its partition waits for it
-	handsOn        // it fails, and is to be written to the retry topic
-	handedOn       // that is done
-	givesUp        // it fails, and the member goes on without it
-	putAside       // it fails, and is a dead letter
+	succeeds  trial = iota
+	repeats         // it fails, and is done again: its partition waits for it
+	handsOn         // it fails, and is to be written to the retry topic
+	handedOn        // that is done
+	givesUp         // it fails, and the member goes on without it
+	putAside        // it fails, and is a dead letter
+	postponed       // it is not tried, because the consumer thread backs off for an earlier record
 )
 
 // trialOf is a failure of which this becomes.
@@ -36,13 +37,24 @@ func trialOf(then scenarios.OnFailure) trial {
 }
 
 // waits says whether a partition waits for the record.
-func (t trial) waits() bool { return t == repeats || t == handsOn }
+func (t trial) waits() bool { return t == repeats || t == handsOn || t == postponed }
 
 // A failing is what a group knows of a record that fails, or did.
 type failing struct {
 	first polledRecord // where it stands in a topic of the scenario
 	since sim.Time     // the first try
 	tries int
+	// attempts counts the tries of each member where the consumer thread backs off. The count is
+	// in the thread's memory, so the next owner of the partition starts again from zero.
+	attempts map[nodeID]int
+}
+
+// triesOf returns the number of tries that determines a member's next backoff.
+func (x failing) triesOf(m *memberState) int {
+	if x.attempts == nil {
+		return x.tries
+	}
+	return max(1, x.attempts[m.node])
 }
 
 // origin is the record of which a record is a copy, made by a group, or by any if that is -1; or itself.
@@ -70,6 +82,11 @@ func (w *workers) tryPolled(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
 	waiting, kept := w.waiting[:0], m.polled[:0]
 	for _, r := range m.polled {
+		if len(waiting) > 0 && m.config.Processing.Failing.Sleeps() {
+			r.trial, r.work = postponed, 0
+			kept = append(kept, r)
+			continue
+		}
 		if slices.Contains(waiting, r.flat) {
 			continue
 		}
@@ -102,16 +119,25 @@ func (w *workers) try(now sim.Time, i memberID, r *polledRecord) trial {
 }
 
 // callFailed is a try that was to succeed, and a service has not answered. If the record is tried again while its partition
-// waits, its thread does so, at the time that is returned; else that is Never.
+// waits, its thread does so, at the time that is returned; else that is Never. Spring ends the poll instead.
 func (w *workers) callFailed(now sim.Time, i memberID, r *polledRecord) sim.Time {
 	if r.trial != succeeds {
 		return sim.Never
 	}
+	m := &w.consumers.members[i]
 	if how := w.fail(now, i, r); how != repeats {
 		r.trial = how
 		return sim.Never
 	}
-	return w.nextTry(now, &w.consumers.members[i], r)
+	if m.config.Processing.Failing.Backoff != scenarios.SleepBetweenPolls {
+		return w.nextTry(now, m, r)
+	}
+	r.trial = repeats
+	for k := m.next; k < m.toCall; k++ {
+		m.polled[k].trial, m.polled[k].done = postponed, 0
+	}
+	m.left, m.toCall = m.left-(m.toCall-m.next), m.next
+	return sim.Never
 }
 
 // fail counts a try that fails, and says what becomes of the record.
@@ -123,11 +149,20 @@ func (w *workers) fail(now sim.Time, i memberID, r *polledRecord) trial {
 		x.first, x.since = *r, now
 	}
 	x.tries++
+	if rule.Sleeps() {
+		if x.attempts == nil {
+			x.attempts = map[nodeID]int{}
+		}
+		x.attempts[m.node]++
+	}
 	known[id] = x
 	w.tellFailure(now, i, &x.first)
 	how := trialOf(rule.Then)
-	if len(rule.Pauses) > 0 && x.tries > len(rule.Pauses) {
+	if len(rule.Pauses) > 0 && x.triesOf(m) > len(rule.Pauses) {
 		how = trialOf(rule.Last)
+	}
+	if !how.waits() {
+		delete(x.attempts, m.node)
 	}
 	if how.waits() && x.tries == 1 {
 		w.readOf(m, r).retried++
@@ -165,7 +200,7 @@ func (w *workers) nextTry(now sim.Time, m *memberState, r *polledRecord) sim.Tim
 	if len(pauses) == 0 || r.trial == handsOn {
 		return now
 	}
-	return now.Add(pauses[min(w.consumers.groups[m.group].failing[w.origin(r.record, int32(m.group))].tries, len(pauses))-1])
+	return now.Add(pauses[min(w.consumers.groups[m.group].failing[w.origin(r.record, int32(m.group))].triesOf(m), len(pauses))-1])
 }
 
 // setAside takes out of a poll what nobody will process here of that which is done by now. A record for which its
@@ -183,7 +218,9 @@ func (w *workers) setAside(now sim.Time, i memberID) {
 	for k := range m.polled {
 		r := &m.polled[k]
 		if r.trial.waits() {
-			m.owned[m.slot[r.flat]].retryAt = w.nextTry(now, m, r)
+			if r.trial != postponed {
+				m.owned[m.slot[r.flat]].retryAt = w.nextTry(now, m, r)
+			}
 			r.done = endless
 		} else if at := m.workFrom.Add(r.done); at <= now {
 			w.endRetries(at, i, r)

@@ -34,6 +34,8 @@ func (t *teller) blameFailures(w *wait, group int32) string {
 		return ""
 	case rule.Then != scenarios.Block:
 		return t.blameRetries(group)
+	case rule.Sleeps() && t.blameBackoff(w, group):
+		return "failing record"
 	}
 	var longest *story.Failure
 	var stood, most time.Duration

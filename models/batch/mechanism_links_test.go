@@ -1,0 +1,155 @@
+package batch
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// manyClients has one client of each kind that a network fault can name.
+const manyClients = `scenario: links
+duration: 10 s
+drain: 1 s
+cluster: {brokers: 3}
+topics: [{name: a, partitions: 3, replication_factor: 3}, {name: b, partitions: 3, replication_factor: 3}]
+producers:
+  - {name: app, topic: a, rate: 10/s, record_size: 100 B, instances: 2}
+  - {name: outbox, topic: b}
+services:
+  shop: {instances: 2, threads: 4, time: 1 ms, publishes: outbox}
+requests: [{name: users, to: shop, rate: 5/s, record_size: 100 B}]
+consumers:
+  - {group: copy, topics: [a], members: 2, forward: b, processing: {time: 1 ms}}
+  - {group: read, topics: [b], members: 3, nodes: {members: 2, start: 1 min}, processing: {time: 1 ms}}
+faults:
+`
+
+// clientsAt plays manyClients with faults and returns the clients whose link to broker 1 is
+// affected at a time, each with its delay, or with "cut".
+func clientsAt(t *testing.T, faults string, when time.Duration) (affected []string) {
+	t.Helper()
+	plane, err := New(parse(t, manyClients+faults))
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := false
+	(&stage{t, plane.NewRunner()}).watch(0, func(w *world, _ *sim.Event) {
+		if seen || w.engine.Now() < at(when) || w.links == nil {
+			return
+		}
+		seen = true
+		for node := nodeID(w.plan.servers); int(node) < w.plan.nodes; node++ {
+			var name string
+			if i := w.memberOf(node); i >= 0 {
+				name = fmt.Sprintf("member:%s/%d", w.plan.spec.Groups[w.plan.members[i].group].Name, w.plan.members[i].member+1)
+			} else {
+				p := w.plan.producers[w.producerOf(node)]
+				name = fmt.Sprintf("%s/%d", w.plan.spec.Producers[p.producer].Name, p.instance+1)
+			}
+			if link := w.links[w.link(node, 0)]; link.cuts > 0 {
+				affected = append(affected, name+"=cut")
+			} else if link.delay > 0 {
+				affected = append(affected, name+"="+link.delay.String())
+			}
+		}
+	})
+	return affected
+}
+
+func TestNetworkFaultAffectsOnlyItsTarget(t *testing.T) {
+	for target, want := range map[string]string{
+		"producer app":       "app/1 app/2",
+		"producer outbox":    "outbox/1 outbox/2",
+		"instance 2 of shop": "outbox/2",
+		"service shop":       "outbox/1 outbox/2",
+		"member 2 of copy":   "copy/2 member:copy/2", // with its own producer
+		"members of read":    "member:read/1 member:read/2 member:read/3",
+		"node of read":       "member:read/1 member:read/2",
+	} {
+		for _, between := range []string{"[[" + target + "], [broker 1]]", "[[broker 1, broker 2], [" + target + "]]"} {
+			got := strings.Join(clientsAt(t, "  - {at: 1 s, kind: partition, between: "+between+"}\n", 2*time.Second), " ")
+			if got = strings.ReplaceAll(got, "=cut", ""); got != want {
+				t.Errorf("%s cuts off %q, want %q", between, got, want)
+			}
+		}
+	}
+}
+
+func TestOverlappingNetworkFaultsHealIndependently(t *testing.T) {
+	const faults = `  - {at: 1 s, kind: network_delay, target: members of read, delay: 10 ms, duration: 4 s}
+  - {at: 2 s, kind: network_delay, between: [[member 1 of read, members of read], [broker 1]], delay: 5 ms, duration: 5 s}
+  - {at: 3 s, kind: network_loss, target: member 2 of read, loss: 100 %, duration: 3 s}
+`
+	for when, want := range map[time.Duration][]string{
+		3500 * time.Millisecond: {"member:read/1=15ms", "member:read/2=cut", "member:read/3=15ms"},
+		5500 * time.Millisecond: {"member:read/1=5ms", "member:read/2=cut", "member:read/3=5ms"},
+		6500 * time.Millisecond: {"member:read/1=5ms", "member:read/2=5ms", "member:read/3=5ms"},
+		7500 * time.Millisecond: nil,
+	} {
+		if got := clientsAt(t, faults, when); !slices.Equal(got, want) {
+			t.Errorf("at %s: %v, want %v", when, got, want)
+		}
+	}
+}
+
+func TestNetworkFaultBetweenClientsIsSkipped(t *testing.T) {
+	_, rep, _ := followed(t, parse(t, manyClients+"  - {at: 1 s, kind: partition, between: [[producer app], [members of read]]}\n"), 0)
+	if !strings.Contains(strings.Join(rep.Warnings, "\n"), "no connection runs between its two sides") {
+		t.Errorf("warnings: %q", rep.Warnings)
+	}
+}
+
+// A member that restarts during a partition is still cut off, and reads again once that heals.
+func TestRestartedMemberStaysCutOff(t *testing.T) {
+	for _, client := range []string{"java", "franz-go"} {
+		o := act{
+			duration:  "40 s",
+			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
+			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
+			faults: "  - {at: 2 s, kind: consumer_stop, target: members of g, duration: 3 s}\n" +
+				"  - {at: 4 s, kind: partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]], duration: 20 s}\n",
+		}.set(t).run(0)
+		lag, _ := o.most("lag.time")
+		// From the stop until the partition heals, plus a connection attempt of up to 20 s and the rebalance.
+		within(t, client+": lag in seconds", float64(lag)/1e9, 22, 46)
+		within(t, client+": produce.stall", o.value("produce.stall"), 0, 1)
+		within(t, client+": records delivered", o.value("records.delivered"), o.value("records.generated"), o.value("records.generated"))
+	}
+}
+
+// Another producer's partition must not hold up transactions, whichever comes first in the file.
+func TestTransactionsIgnoreAnotherProducersPartition(t *testing.T) {
+	o := act{
+		topics: events + "  - {name: other, partitions: 1, replication_factor: 3}\n",
+		producers: "  - {name: victim, topic: other, rate: 10/s, record_size: 100 B}\n" +
+			"  - {name: p, topic: events, rate: 20/s, record_size: 100 B, config: {transactional.id: p}}\n",
+		consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
+		faults:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
+	}.set(t).run(0)
+	lag, _ := o.most("lag.time")
+	within(t, "lag in seconds", float64(lag)/1e9, 0, 2)
+}
+
+func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
+	for _, c := range []struct{ fault, metric, class, why string }{
+		{"partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]]", explain.Lag, "silent member", "member 1 of g was cut off from the brokers"},
+		{"network_delay, target: members of g, delay: 2 s", explain.Lag, "consumer network", "member 1 of g fetched from broker 1 over a slow network"},
+		{"partition, between: [[broker 1], [producer p]]", explain.Stall, "network", ""},
+		{"network_delay, target: producer p, delay: 2 s", explain.Stall, "slow", ""},
+	} {
+		_, _, s := followed(t, parse(t, act{
+			duration:  "70 s",
+			producers: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B}\n",
+			consumers: "  - {group: g, topics: [events], members: 2, processing: {time: 0.1 ms}}\n",
+			faults:    "  - {at: 4 s, duration: 60 s, kind: " + c.fault + "}\n",
+		}.text()), 0)
+		if told, _ := explain.Tell(s, c.metric); told.Class != c.class || !strings.Contains(told.Why, c.why) {
+			t.Errorf("%s: class %q: %s", c.fault, told.Class, told.Why)
+		}
+	}
+}
