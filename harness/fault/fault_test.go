@@ -326,6 +326,23 @@ func TestALeaderlessPartitionIsSkipped(t *testing.T) {
 	}
 }
 
+func TestNetworkFaultOfParticularClientsIsRejected(t *testing.T) {
+	t.Parallel()
+	spec := parse(t, "  - {at: 1 s, kind: network_delay, target: clients, delay: 5 ms}")
+	if words := fault.Refused(spec); len(words) != 0 {
+		t.Errorf("all clients together are rejected: %q", words)
+	}
+	member := scenarios.Target{Kind: scenarios.TargetMember, Node: 1}
+	spec.Faults = []scenarios.Fault{
+		{Kind: scenarios.NetworkDelay, Target: scenarios.Target{Kind: scenarios.TargetProducer}},
+		{Kind: scenarios.NetworkPartition, Between: [2][]scenarios.Target{{{Kind: scenarios.TargetBroker, Node: 1}}, {member}}},
+	}
+	words := fault.Refused(spec)
+	if len(words) != 2 || !strings.Contains(words[0], "limited to producer") || !strings.Contains(words[1], "limited to member 1 of") {
+		t.Errorf("%q", words)
+	}
+}
+
 func TestRefused(t *testing.T) {
 	t.Parallel()
 	spec := parse(t, "  - {at: 1 s, kind: machine_loss, target: broker 1}\n  - {at: 1 s, kind: slow_disk, target: broker 2, factor: 3}\n  - {at: 1 s, kind: broker_crash, target: broker 3}\n  - {at: 1 s, kind: add_partitions, topic: events, partitions: 99}")

@@ -51,7 +51,7 @@ func TestBackoffAndMaxPollInterval(t *testing.T) {
 		}
 		if !c.leaves {
 			within(t, name+": records delivered", o.value("records.delivered"), o.value("records.generated"), o.value("records.generated"))
-			within(t, name+": records redelivered", o.value("records.redelivered"), 0, 0)
+			within(t, name+": records redelivered", o.value("records.duplicated.consumed"), 0, 0)
 		}
 	}
 }
@@ -91,11 +91,11 @@ func TestSmallFetchesStarveNoPartition(t *testing.T) {
 		o := act{
 			duration:  "60 s",
 			topics:    "  - {name: events, partitions: 12, replication_factor: 1, assignment: [[1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1]]}\n",
-			producers: "  - {name: p, topic: events, rate: 110/s, record_size: 1 KB, keys: {count: 1000}}\n",
+			producers: "  - {name: p, topic: events, rate: 110/s, record_size: 1 KB, keys: {count: 1000000}}\n",
 			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
 		}.set(t).run(0)
 		lag, _ := o.most("lag.time")
-		// The backlog grows to 6 s of traffic. Partitions get equal turns but unequal shares of the keys.
-		within(t, client+": lag in seconds", float64(lag)/1e9, 4, 20)
+		// The backlog grows to 6 s of traffic. A partition waits 2.4 s for its turn, and its arrivals vary by chance.
+		within(t, client+": lag in seconds", float64(lag)/1e9, 4, 15)
 	}
 }

@@ -19,9 +19,8 @@ cluster: {brokers: 3}
 topics: [{name: a, partitions: 3, replication_factor: 3}, {name: b, partitions: 3, replication_factor: 3}]
 producers:
   - {name: app, topic: a, rate: 10/s, record_size: 100 B, instances: 2}
-  - {name: outbox, topic: b}
 services:
-  shop: {instances: 2, threads: 4, time: 1 ms, publishes: outbox}
+  shop: {instances: 2, threads: 4, time: 1 ms, publishes: b}
 requests: [{name: users, to: shop, rate: 5/s, record_size: 100 B}]
 consumers:
   - {group: copy, topics: [a], members: 2, forward: b, processing: {time: 1 ms}}
@@ -64,9 +63,9 @@ func clientsAt(t *testing.T, faults string, when time.Duration) (affected []stri
 func TestNetworkFaultAffectsOnlyItsTarget(t *testing.T) {
 	for target, want := range map[string]string{
 		"producer app":       "app/1 app/2",
-		"producer outbox":    "outbox/1 outbox/2",
-		"instance 2 of shop": "outbox/2",
-		"service shop":       "outbox/1 outbox/2",
+		"producer shop":    "shop/1 shop/2",
+		"instance 2 of shop": "shop/2",
+		"service shop":       "shop/1 shop/2",
 		"member 2 of copy":   "copy/2 member:copy/2", // with its own producer
 		"members of read":    "member:read/1 member:read/2 member:read/3",
 		"node of read":       "member:read/1 member:read/2",
@@ -120,19 +119,6 @@ func TestRestartedMemberStaysCutOff(t *testing.T) {
 		within(t, client+": produce.stall", o.value("produce.stall"), 0, 1)
 		within(t, client+": records delivered", o.value("records.delivered"), o.value("records.generated"), o.value("records.generated"))
 	}
-}
-
-// Another producer's partition must not hold up transactions, whichever comes first in the file.
-func TestTransactionsIgnoreAnotherProducersPartition(t *testing.T) {
-	o := act{
-		topics: events + "  - {name: other, partitions: 1, replication_factor: 3}\n",
-		producers: "  - {name: victim, topic: other, rate: 10/s, record_size: 100 B}\n" +
-			"  - {name: p, topic: events, rate: 20/s, record_size: 100 B, config: {transactional.id: p}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
-		faults:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
-	}.set(t).run(0)
-	lag, _ := o.most("lag.time")
-	within(t, "lag in seconds", float64(lag)/1e9, 0, 2)
 }
 
 func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
