@@ -248,6 +248,10 @@ func TestStories(t *testing.T) {
 			[]string{"3s delay by 50ms ± 5ms between [{1 false}] and [{2 false}]", "5s heal the network"},
 		},
 		{
+			"all clients against all servers", `  - {at: 3 s, kind: network_loss, target: clients, loss: 10 %, duration: 2 s}`,
+			[]string{"3s lose 0.1 between [{0 true}] and [{1 false} {2 false} {3 false} {101 false}]", "5s heal the network"},
+		},
+		{
 			"a cut by the name of a loss", `  - {at: 3 s, kind: network_loss, between: [[broker 1], [broker 2]], loss: 100 %, duration: 2 s}`,
 			[]string{"3s cut [{1 false}] from [{2 false}]", "5s heal the network"},
 		},
