@@ -56,6 +56,9 @@ type BrokerConfig struct {
 	ConsumerBounds           [3][2]time.Duration `json:"-"` // the least and the most of each
 	QuotaWindows             int                 `json:",omitempty"`
 	QuotaWindow              time.Duration       `json:",omitempty"`
+	// ReplicaDeleteDelay is how long a replica that was reassigned away still occupies the disk. It is the
+	// cluster's log.segment.delete.delay.ms, whatever the topic sets (LogManager.deleteLogs).
+	ReplicaDeleteDelay time.Duration `json:",omitempty"`
 }
 
 // brokerRules are the settings of a broker or a controller that the model uses. Defaults and ranges are those
@@ -151,10 +154,11 @@ func defaultBrokerConfig() BrokerConfig {
 }
 
 // takeOffsets gives __consumer_offsets what the cluster's topics have: GroupCoordinatorConfig gives it only its
-// segment size, compression and cleanup policy.
+// segment size, compression and cleanup policy. It also copies the delay for deleted replicas.
 func (c *BrokerConfig) takeOffsets(topics TopicConfig) {
 	c.OffsetsMinInsyncReplicas, c.OffsetsUncleanElection = topics.MinInsyncReplicas, topics.UncleanElection
 	c.OffsetsFlushMessages, c.OffsetsFlushTime = topics.FlushMessages, topics.FlushTime
+	c.ReplicaDeleteDelay = topics.FileDeleteDelay
 }
 
 // decodeBrokerConfig reads the cluster's config: what a broker or a controller

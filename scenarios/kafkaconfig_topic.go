@@ -13,6 +13,9 @@ import (
 // leastSegment is the smallest segment.bytes since 4.0 (KIP-1030).
 const leastSegment = int64(unit.MiB)
 
+// DefaultFileDeleteDelay is Kafka's default for file.delete.delay.ms and log.segment.delete.delay.ms.
+const DefaultFileDeleteDelay = time.Minute
+
 // TopicConfig is what the model uses of a topic's settings; a topic that says
 // nothing has its cluster's value, else Kafka's default.
 type TopicConfig struct {
@@ -25,11 +28,13 @@ type TopicConfig struct {
 	FlushMessages     int64         // Unbounded by default
 	FlushTime         time.Duration `json:",omitempty"` // Forever by default
 	MaxMessageBytes   unit.Bytes    `json:",omitempty"` // of a batch, compressed
+	FileDeleteDelay   time.Duration `json:",omitempty"`
 }
 
 // topicRules are the settings of a topic that the model uses (LogConfig, ServerLogConfigs).
 func topicRules(c *TopicConfig) []settingRule {
 	return []settingRule{
+		{"file.delete.delay.ms", "60000", "how long a deleted segment still occupies the disk", millis(fromLong(0), &c.FileDeleteDelay)},
 		{"flush.messages", endless, "after how many records a log is synced to the disk", integer(fromLong(1), &c.FlushMessages)},
 		{"flush.ms", endless, "after how long it is", millis(fromLong(0), &c.FlushTime)},
 		{"max.message.bytes", "1048588", "the largest batch that a broker takes, after compression", integer(fromInt(0), &c.MaxMessageBytes)},
@@ -111,6 +116,7 @@ func synonyms() []synonym {
 		same("flush.ms", "log.flush.interval.ms"),
 		{"flush.ms", "log.flush.scheduler.interval.ms", time.Millisecond, fromLong(1)},
 		same("max.message.bytes", "message.max.bytes"),
+		same("file.delete.delay.ms", "log.segment.delete.delay.ms"),
 	}
 }
 

@@ -1,5 +1,15 @@
 package scenarios
 
+import "time"
+
+// peakDiskUsage is the most bytes that one replica occupies after it has received rate bytes per second for the
+// given time. Deleted segments stay on the disk for file.delete.delay.ms, so the disk holds the log as it was that
+// long ago and everything written since.
+func (s *Spec) peakDiskUsage(topic int, rate float64, since time.Duration) float64 {
+	delay := min(since, s.Topics[topic].Config.FileDeleteDelay)
+	return s.Keeps(topic, rate, since-delay, 1) + rate*delay.Seconds()
+}
+
 // warnOfSharedDisk warns of one broker's slow disk that all of them have, as containers on one machine do.
 func (s *resolver) warnOfSharedDisk(f *Fault, at place) {
 	if f.Kind != SlowDisk || f.Target.Kind == TargetEach {

@@ -205,7 +205,7 @@ func (s *Spec) firstFull(cluster int, l *layout, inflow []float64, until time.Du
 	fullAt := func(at time.Duration) *Broker {
 		used := make([]float64, len(brokers))
 		for p, replicas := range l.placed {
-			bytes := s.Keeps(l.topics[p], inflow[l.topics[p]], at, 1)
+			bytes := s.peakDiskUsage(l.topics[p], inflow[l.topics[p]], at)
 			for _, id := range replicas {
 				if used[id-1] += bytes; brokers[id-1].Hardware.Disk > 0 && used[id-1] >= float64(brokers[id-1].Hardware.Disk) {
 					return &brokers[id-1]

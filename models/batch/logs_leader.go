@@ -310,6 +310,7 @@ func (w *logs) dropReplica(now sim.Time, r replicaID, s *kafka.PartitionState) {
 		w.becomeFollower(now, r, s)
 		w.removeFromFetcher(now, r)
 	}
+	w.deleteLater(now, rep, rep.log.bytes+rep.log.files.obsolete, w.plan.cluster.Config.ReplicaDeleteDelay)
 	rep.log.reset(0, 0)
 	rep.role, rep.epoch, rep.hw, rep.checkpoint = roleNone, s.LeaderEpoch, 0, 0
 }
@@ -337,6 +338,8 @@ func (w *logs) outOfRange(r replicaID, leaderStart, leaderEnd kafka.Offset, posi
 	case leaderEnd < rep.log.end:
 		w.truncate(r, leaderEnd, position)
 	case leaderStart > rep.log.end:
+		rep.log.files.obsolete += rep.log.bytes
+		w.deleteObsolete(w.engine.Now(), rep) // LocalLog.truncateFullyAndStartAt
 		rep.log.reset(leaderStart, position)
 		rep.hw = leaderStart
 	}

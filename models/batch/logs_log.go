@@ -31,6 +31,8 @@ type replicaLog struct {
 	loaded    int64    // up to where (entry.disk) somebody has last read it from the disk
 	segment   int64    // bytes in the active segment; fewer after a truncation into an older one
 	began     sim.Time // when the first record of that was made
+
+	files deletedFiles // removed from the log, but still on the disk
 }
 
 // endPosition is the position of the next batch.
@@ -160,5 +162,5 @@ func (l *replicaLog) reset(offset kafka.Offset, position int64) {
 	l.first = position
 	l.start, l.end, l.flushed = offset, offset, offset
 	l.epochs.Entries = l.epochs.Entries[:0]
-	l.bytes, l.segment = 0, 0
+	l.bytes, l.segment, l.files.obsolete = 0, 0, 0
 }

@@ -35,6 +35,7 @@ func (w *logs) onRetention(now sim.Time, b nodeID) {
 		topic := w.plan.partitions[rep.partition].topic
 		if !w.plan.topics[topic].internal {
 			w.retain(now, rep, &w.topicConfig[topic])
+			w.deleteObsolete(now, rep)
 		}
 	}
 	w.scheduleRetention(now, b)
@@ -62,13 +63,14 @@ func (w *logs) retain(now sim.Time, rep *replica, config *scenarios.TopicConfig)
 }
 
 // retire deletes the first n batches of a log. A follower may do so before its
-// leader, and lead soon after.
+// leader, and lead soon after. Their files stay on the disk until deleteObsolete.
 func (w *logs) retire(rep *replica, n int, bytes int64) {
 	for _, e := range rep.log.entries[:n] {
 		w.batches[e.batch].retired = true
 	}
 	start := rep.log.start
 	rep.log.removeFront(n, bytes)
+	rep.log.files.obsolete += bytes
 	w.tellRemoval(rep, start)
 }
 

@@ -48,6 +48,27 @@ func (d *day) logs(at sim.Time, beyond float64) []float64 {
 	return all
 }
 
+// onDisk is the most bytes that a replica of each partition occupies. Deleted segments stay on the disk for
+// file.delete.delay.ms, so the disk holds the log as it was that long ago and everything written since.
+func (d *day) onDisk(at sim.Time) []float64 {
+	all := make([]float64, len(d.cluster.placed))
+	byDelay := make(map[time.Duration][]float64)
+	for t := range d.spec.Topics {
+		delay := min(at.Sub(0), d.spec.Topics[t].Config.FileDeleteDelay)
+		if byDelay[delay] == nil {
+			then := at.Add(-delay)
+			bytes := d.logs(then, largestLog)
+			for p, written := range d.byPartition(func(s *stream) float64 { return s.records(then, at) }) {
+				bytes[p] += written
+			}
+			byDelay[delay] = bytes
+		}
+		first := int(d.cluster.first[t])
+		copy(all[first:first+d.spec.Topics[t].Partitions], byDelay[delay][first:])
+	}
+	return all
+}
+
 // fillDisks follows the disks through the day, and returns how brokers die of full ones: those together that do so between
 // two looks.
 func (d *day) fillDisks() (full []breakage) {
@@ -55,16 +76,22 @@ func (d *day) fillDisks() (full []breakage) {
 	ends, _ := d.ends()
 	step := max(d.spec.Duration/samples, time.Millisecond)
 	before, logs := make([]float64, len(d.cluster.nodes)), make([]float64, len(d.cluster.placed))
+	var moved []float64 // for each finished reassignment, the size of the partition at that time
 	for from := sim.Time(0); from < ends; from = from.Add(step) {
 		to := min(from.Add(step), ends)
 		d.cluster.at(to)
-		for p, bytes := range d.logs(to, largestLog) {
+		for p, bytes := range d.onDisk(to) {
 			if len(full) == 0 || d.takesWrites(int32(p), full, to) {
 				logs[p] = bytes
 			}
 		}
 		dies := breakage{at: to, kind: scenarios.BrokerCrash, away: scenarios.Forever, fault: &scenarios.Fault{Topic: -1}}
+		for _, s := range d.cluster.shifts[len(moved):d.cluster.shifted] {
+			moved = append(moved, logs[s.partition])
+		}
+		undeleted := d.undeletedReplicas(to, moved)
 		for i, used := range d.used(to, logs) {
+			used += undeleted[i]
 			b, size := kafka.BrokerID(i+1), float64(d.cluster.nodes[i].Hardware.Disk)
 			if size == 0 || isDown(full, b, to) || isDown(d.broken, b, to) {
 				continue
@@ -84,7 +111,7 @@ func (d *day) fillDisks() (full []breakage) {
 	return full
 }
 
-// used is what each broker has of the logs, with what it has copied of those that it is to get.
+// used is the disk usage of each broker in bytes: its replicas, and what it has copied of incoming replicas.
 func (d *day) used(at sim.Time, logs []float64) []float64 {
 	c := &d.cluster
 	used := make([]float64, len(c.nodes))
@@ -102,6 +129,22 @@ func (d *day) used(at sim.Time, logs []float64) []float64 {
 		}
 	}
 	return used
+}
+
+// undeletedReplicas returns the bytes that each broker holds in replicas that were reassigned away less than
+// log.segment.delete.delay.ms ago. sizes has an entry for each finished reassignment.
+func (d *day) undeletedReplicas(at sim.Time, sizes []float64) []float64 {
+	c := &d.cluster
+	bytes := make([]float64, len(c.nodes))
+	for i, size := range sizes {
+		s := &c.shifts[i]
+		for _, b := range s.from {
+			if at.Sub(s.at) < d.spec.Clusters[c.clusterOf(b)].Config.ReplicaDeleteDelay && !slices.Contains(s.to, b) {
+				bytes[b-1] += size
+			}
+		}
+	}
+	return bytes
 }
 
 // takesWrites reports whether a partition has replicas enough for one of its writers.
