@@ -49,6 +49,7 @@ func TestSayingADefaultChangesNothing(t *testing.T) {
 				defaults[path+".config."+rule.name] = rule.standard
 			}
 		}
+		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // the rules of synonyms have no default of their own
 		// Said alone it is the longest wait too (CommonClientConfigs.postProcessReconnectBackoffConfigs).
 		delete(defaults, "producers.web.config.reconnect.backoff.ms")
 		delete(defaults, "consumers.plain.config.reconnect.backoff.ms")

@@ -151,11 +151,14 @@ topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 		said = append(said, w.Error())
 	}
 	want := []string{
-		"test.yaml: 2 settings have no bearing on the answer: ssl.*, min.cleanable.dirty.ratio",
+		"test.yaml: 1 setting does not affect the results: ssl.cipher.suites",
 		"test.yaml:3:17: kafka.yaml: not modelled, and left out: spec.kafka.quotas",
 		"test.yaml:3:17: kafka.yaml:26:13: if rack eu-1a is lost, 2 of 3 controllers go with it, and no leader is elected until it is back; " +
 			"let one stand in a third rack, as in controllers: [{rack: eu-1a}, {rack: eu-1b}, {rack: third}]",
-		"test.yaml:4:17: topics.yaml:18:63: log compaction is not modelled: a reader that is far behind gets every record, of compacted topics too",
+		"test.yaml:4:17: topics.yaml:18:63: log compaction is not modelled (cleanup.policy=compact), so topic customers_by_id keeps every version of each key. " +
+			"Disk usage, re-replication time and the backlog of a consumer that is far behind are overestimated",
+		"test.yaml:4:17: topics.yaml:18:72: min.cleanable.dirty.ratio=0.1 is not modelled. Compacted topics keep every record in the simulation. " +
+			"In Kafka these settings determine how much of them stays on the disk",
 	}
 	if strings.Join(said, "\n") != strings.Join(want, "\n") {
 		t.Errorf("warnings:\n%s\nwant:\n%s", strings.Join(said, "\n"), strings.Join(want, "\n"))

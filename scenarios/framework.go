@@ -118,7 +118,7 @@ func (p settingPlace) understands(name string) bool {
 	if p == brokerPlace || p == topicPlace {
 		return p.knows(name) || pluggedIn(name) || formerly(name)
 	}
-	return producerPlace.knows(name) || consumerPlace.knows(name) || pluggedIn(name) || idleInOtherClients(name)
+	return producerPlace.knows(name) || consumerPlace.knows(name) || pluggedIn(name) || isLibrdkafkaSetting(name)
 }
 
 // fit reports whether a name is of a pattern, and what its ** or * stands for.

@@ -20,9 +20,13 @@ func (s *Spec) hash() string {
 	for i := range canonical.Faults {
 		canonical.Faults[i].Line = 0
 	}
+	sized := s.DisksHaveSize()                    // the delay of file deletion changes a run only if a disk can fill up
 	canonical.Clusters = slices.Clone(s.Clusters) // settings as written: Config says what they mean
 	for i := range canonical.Clusters {
 		canonical.Clusters[i].Settings = nil
+		if !sized {
+			canonical.Clusters[i].Config.ReplicaDeleteDelay = DefaultFileDeleteDelay
+		}
 		hideLater(&canonical.Clusters[i].Config, defaultBrokerConfig())
 		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].spreadControllers()) {
 			canonical.Clusters[i].ControllerRacks = nil // the same whether the file says so or not
@@ -32,6 +36,9 @@ func (s *Spec) hash() string {
 	usual := defaultTopicConfig()
 	for i := range canonical.Topics {
 		canonical.Topics[i].Settings = nil
+		if !sized {
+			canonical.Topics[i].Config.FileDeleteDelay = DefaultFileDeleteDelay
+		}
 		hideLater(&canonical.Topics[i].Config, usual)
 	}
 	canonical.Producers = slices.Clone(s.Producers)

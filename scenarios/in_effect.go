@@ -14,7 +14,8 @@ type InEffect struct {
 	From  string // where it is written, as in server.properties:3; "": nowhere
 	// Default is whose default it is; "" of what is written, and of what follows from other settings.
 	Default string
-	Idle    bool // it changes no answer
+	Status  SettingStatus
+	Reason  string // why the setting is harmless or invalid, or what it would change; "" if it is modelled
 }
 
 // SettingsOf are the settings of a cluster, a topic, a client or a group, or of several that are alike: first those
@@ -135,11 +136,13 @@ func (o *owner) inEffect(s *Spec) []InEffect {
 		for i := range written {
 			if w := &written[i]; !there[w.Name] {
 				there[w.Name] = true
-				all = append(all, InEffect{w.Name, w.Value, s.whereIs(w), w.By, w.Idle})
+				all = append(all, InEffect{w.Name, w.Value, s.whereIs(w), w.By, w.Status, w.Reason})
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b InEffect) int { return cmp.Compare(o.rank(a), o.rank(b)) })
+	slices.SortStableFunc(all, func(a, b InEffect) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Reason, b.Reason))
+	})
 	rules, defaults := o.rules()
 	for _, rule := range rules {
 		if there[rule.name] {
@@ -159,14 +162,6 @@ func (o *owner) inEffect(s *Spec) []InEffect {
 		all = append(all, e)
 	}
 	return all
-}
-
-// rank puts what counts before what changes nothing.
-func (o *owner) rank(e InEffect) int {
-	if e.Idle {
-		return 1
-	}
-	return 0
 }
 
 // valueOf is what a rule has stored, or the default that people read of.
@@ -217,7 +212,7 @@ func (s *Spec) Basis() (words string, files bool) {
 			switch {
 			case w.By != "":
 				kafkas = false
-			case !seen[w] && !w.Idle:
+			case !seen[w] && w.Status == Modelled:
 				seen[w], files = true, files || w.Within != ""
 				source := s.sourceOf(&w)
 				if count[source]++; count[source] == 1 {

@@ -68,7 +68,7 @@ spec:
 		{"producers.shop", InEffect{Name: "acks", Value: "1", From: "application.yml:4"}},
 		{"producers.shop", InEffect{Name: "linger.ms", Value: "7", From: "test.yaml:6"}},
 		{"producers.shop", InEffect{Name: "enable.idempotence", Value: "false"}}, // as acks has it
-		{"producers.shop", InEffect{Name: "bootstrap.servers", Value: "kafka:9092", From: "application.yml:7", Idle: true}},
+		{"producers.shop", InEffect{Name: "bootstrap.servers", Value: "kafka:9092", From: "application.yml:7", Status: Harmless, Reason: "Names, addresses and paths do not change timing or durability"}},
 		{"producers.till", InEffect{Name: "linger.ms", Value: "10", Default: "franz-go"}},
 		{"producers.till", InEffect{Name: "compression.type", Value: "snappy", Default: "franz-go"}},
 		{"producers.till", InEffect{Name: "retry_backoff", Value: "1 s", From: "test.yaml:7"}},

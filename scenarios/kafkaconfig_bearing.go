@@ -10,11 +10,10 @@ import (
 // recompress is what a compression.type of brokers does.
 const recompress = "brokers compress every batch again, which costs them time and changes the size of what they store"
 
-// A config: map may be what somebody's cluster or application has already. Most of that cannot
-// change an answer (addresses, directories, security, serializers) and is left out, named in
-// one warning. What would change one and is not modelled is an error that says what it does.
+// Each setting of Kafka is in exactly one table: the rules of the modelled settings, harmlessGroups,
+// unmodelledGroups (a warning before the result) or the unmodelled list of its place (an error).
 
-// An unmodelled setting changes answers, unless it has its usual value: the default of 4.3 and of the model.
+// An unmodelled setting is an error unless it has its usual value: the default of 4.3 and of the model.
 type unmodelled struct {
 	name, usual string
 	effect      string // what it does
@@ -113,7 +112,7 @@ func (p settingPlace) hasBearing(name, value string, inFile bool) bool {
 	}
 	client := p == producerPlace || p == consumerPlace
 	switch {
-	case p.knows(name) || pluggedIn(name) || client && idleInOtherClients(name):
+	case p.knows(name) || pluggedIn(name) || client && isLibrdkafkaSetting(name):
 		return false
 	case !inFile || inKafkasWords(p, name) != "":
 		return true
@@ -121,17 +120,6 @@ func (p settingPlace) hasBearing(name, value string, inFile bool) bool {
 		return false
 	}
 	return placeOf(name) != 0 || nearOf(name, strings.Fields(p.table().names)) != ""
-}
-
-// pluggedIn reports whether a name belongs to a listener, to security or to something that is
-// plugged into Kafka, which choose names of their own.
-func pluggedIn(name string) bool {
-	return slices.ContainsFunc([]string{
-		"listener.name.", "ssl.", "sasl.", "security.", "config.providers.", "rsm.config.", "rlmm.config.", "authorizer.", "principal.",
-		"confluent.", "cruise.control.", "strimzi.", "schema.registry.", "basic.auth.", "bearer.auth.", "auto.register.schemas", "use.latest.",
-		"use.schema.", "normalize.schemas", "latest.compatibility.", "key.subject.", "value.subject.", "specific.", "avro.", "json.", "protobuf.",
-		"apicurio.", "spring.json.", "spring.deserializer.",
-	}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
 // formerly reports whether a broker or a topic had a setting before 4.0, which later ones

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -85,18 +84,4 @@ func inKafkasWords(place settingPlace, name string) string {
 		return fmt.Sprintf("kafka-python's %s is Kafka's %s", name, dotted)
 	}
 	return ""
-}
-
-// idleInOtherClients reports whether librdkafka has a setting of this name, and it changes no
-// answer.
-func idleInOtherClients(name string) bool {
-	return slices.Contains(strings.Fields(`
-		api.version.fallback.ms api.version.request api.version.request.timeout.ms broker.address.family broker.address.ttl
-		broker.version.fallback builtin.features client.software.name client.software.version compression.level debug
-		delivery.report.only.error enable.partition.eof enable.random.seed enable.ssl.certificate.verification enabled_events error_cb
-		interceptors internal.termination.signal log.connection.close log.queue log.thread.name log_cb log_level
-		message.copy.max.bytes metadata.broker.list oauthbearer_token_refresh_cb opaque plugin.library.paths receive.message.max.bytes
-		reconnect.backoff.jitter.ms socket.blocking.max.ms socket.keepalive.enable socket.max.fails socket.nagle.disable
-		socket.receive.buffer.bytes socket.send.buffer.bytes statistics.interval.ms stats_cb topic.blacklist
-		topic.metadata.propagation.max.ms topic.metadata.refresh.fast.cnt topic.metadata.refresh.sparse`), name)
 }

@@ -53,7 +53,7 @@ func ParseAdded(name string, source []byte, overrides []Override, added *File, r
 		return nil, r.sorted()
 	}
 	s.listUnsupported()
-	s.warnOfIdle()
+	s.warnOfSettings()
 	s.listWarnings()
 	s.spec.Files = r.keptFiles()
 	s.spec.SHA256 = s.spec.hash()

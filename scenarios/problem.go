@@ -94,11 +94,13 @@ type reader struct {
 	named     []string        // what other files are called, without their folders
 	files     []*readFile     // other files, as they were read
 	words     words           // all settings of Kafka; nil until a file is read
-	idle      []string        // settings without a bearing, each once
-	taken     map[string]bool // settings with one
+	taken     map[string]bool // names of the settings that the models use
 	notes     []note          // what manifests say and the model does not know
 	doubts    []note          // what files say that may change the answer (Problem.Doubt)
 	lacking   bool            // a file could not be read: what depends on it cannot be judged
+
+	ignored         []ignoredSetting
+	compactedTopics []compactedTopic
 }
 
 // A saying is what is said of a place, whatever names are in it.

@@ -242,4 +242,5 @@ func writeSettings(out *strings.Builder, place settingPlace) {
 	if defaults != nil {
 		fmt.Fprintf(out, "\nDefaults of all topics: %s.\n", strings.Join(defaults, ", "))
 	}
+	writeUnusedSettings(out, place)
 }

@@ -11,5 +11,7 @@ type Setting struct {
 	// Within is the place in another file, which the scenario names here.
 	Within string `json:"-"`
 	By     string `json:"-"` // the framework whose default it is; "": somebody has written it
-	Idle   bool   `json:"-"` // it changes no answer
+	// Status is what the simulation does with the setting. Reason explains any status other than Modelled.
+	Status SettingStatus `json:"-"`
+	Reason string        `json:"-"`
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // Settings are read in two steps. Here, before anything else is, every config: map takes in the
-// file that it names and loses what has no bearing, and what Kafka has as a setting and a
+// file that it names and loses what the models do not use, and what Kafka has as a setting and a
 // scenario as a key becomes that key. What is left is decoded where its owner is resolved.
 
 // configForm is a config: map.
@@ -33,12 +33,13 @@ func (r *reader) settings(root *node) {
 	for i := range clusters {
 		r.clusterFrom(clusters[i].value, clusters[i].key)
 		r.config(brokers, clusters[i].value, clusters[i].key)
+		r.checkClusterValues(clusters[i].value.get("config"))
 		r.clusterKeys(clusters[i].value)
 	}
 	r.listsFrom(root)
 	eachEntry(root.get("topics"), func(topic *node, name string) {
 		r.config(topics, topic, name)
-		r.compacted(topic.get("config"))
+		r.compacted(name, topic.get("config"))
 		if i := slices.IndexFunc(clusters, func(c entry) bool { return c.key == "" || topic.get("cluster").is(c.key) }); i >= 0 {
 			topic.sizedBy(clusters[i].value.get("config"))
 		}
@@ -52,6 +53,7 @@ func (r *reader) settings(root *node) {
 		r.config(consumers, group, name)
 		r.groupKeys(group)
 	})
+	r.listIgnored()
 }
 
 // clusterNodes are the clusters by name; a single one has none.
@@ -127,7 +129,9 @@ func (r *reader) config(j judge, of *node, name string) {
 // take reports whether a setting of a config: map is to be decoded, and notes it beside the others if not, or if it
 // becomes a key of the scenario.
 func (r *reader) take(j judge, config *node, e entry) bool {
-	switch {
+	switch c, unusable := j.classifyUnusable(e.key, e.value.text); {
+	case unusable && e.value.kind == scalarNode:
+		r.ignore(j.place, config, e, c)
 	case e.value.kind != scalarNode || j.hasBearing(e.key, e.value.text, e.at.within != ""):
 		e.value.used = true
 		r.taken[e.key] = true
@@ -136,22 +140,11 @@ func (r *reader) take(j judge, config *node, e entry) bool {
 		}
 		return true
 	case j.place.understands(e.key):
-		r.leaveOut(e.key)
-		config.others = append(config.others, j.place.idle(e.setting()))
+		r.ignore(j.place, config, e, j.place.classify(e.key, e.value.text))
 	default:
-		r.suspect(e.at, "%s is no %s setting of Kafka 4.3, and is left out", e.key, j.place)
+		r.suspect(e.at, "%s is not a %s setting of Kafka 4.3 and is ignored", e.key, j.place)
 	}
 	return false
-}
-
-// idle is a setting that changes no answer, without a value that may be nobody's business. Of what a listener,
-// security or something plugged in has under names of its own nobody can know.
-func (p settingPlace) idle(s Setting) Setting {
-	s.Idle = true
-	if !p.knows(s.Name) || isSecret(s.Name) || strings.Contains(s.Value, "@") {
-		s.Value = hidden
-	}
-	return s
 }
 
 // frameworkNamed is that of a group's framework key.
@@ -198,45 +191,6 @@ func (r *reader) suspect(at place, format string, args ...any) {
 	}
 }
 
-// leaveOut notes a setting without a bearing.
-func (r *reader) leaveOut(name string) {
-	if !slices.Contains(r.idle, name) {
-		r.idle = append(r.idle, name)
-	}
-}
-
-// warnOfIdle names the settings that were left out, in one warning for all of a scenario, and
-// tells what manifests say beyond the model.
-func (s *resolver) warnOfIdle() {
-	for _, n := range s.doubts {
-		s.doubt(n.at, "%s", n.text)
-	}
-	for _, n := range s.notes {
-		s.warn(n.at, "%s", n.text)
-	}
-	const most = 12
-	var names []string
-	idle := slices.DeleteFunc(s.idle, func(name string) bool { return s.taken[name] }) // which another client in the same file uses
-	for _, name := range idle {
-		if family, _, _ := strings.Cut(name, "."); family == "ssl" || family == "sasl" {
-			name = family + ".*"
-		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	if len(names) > most {
-		names = append(names[:most], "…")
-	}
-	switch len(idle) {
-	case 0:
-	case 1:
-		s.warn(place{}, "1 setting has no bearing on the answer: %s", idle[0])
-	default:
-		s.warn(place{}, "%d settings have no bearing on the answer: %s", len(idle), strings.Join(names, ", "))
-	}
-}
-
 // otherFile reads the file that stands under a key, or reports why it cannot. What depends on
 // it is then not judged.
 func (r *reader) otherFile(key string, from *node) (name string, source []byte, ok bool) {
@@ -278,7 +232,7 @@ func (n *node) sizedBy(config *node) {
 
 // compacted gives a topic whose log is compacted what that means for its length: where nothing
 // is deleted as well, it is kept for ever. Compaction itself is not modelled.
-func (r *reader) compacted(config *node) {
+func (r *reader) compacted(name string, config *node) {
 	if config == nil || config.get("cleanup.policy") == nil {
 		return
 	}
@@ -296,18 +250,14 @@ func (r *reader) compacted(config *node) {
 			return
 		}
 	}
-	const uncompacted = "log compaction is not modelled: a reader that is far behind gets every record, of compacted topics too"
-	if compact && !slices.ContainsFunc(r.notes, func(n note) bool { return n.text == uncompacted }) {
-		r.notes = append(r.notes, note{policy.at, uncompacted})
+	if compact {
+		r.compactedTopics = append(r.compactedTopics, compactedTopic{name, config, policy.at})
 	}
 	if compact && keep {
 		config.drop("retention.ms", "retention.bytes")
 		for _, name := range []string{"retention.ms", "retention.bytes"} {
 			config.entries = append(config.entries, entry{name, policy.at, &node{kind: scalarNode, at: policy.at, text: "-1"}})
 		}
-	}
-	if !compact {
-		r.leaveOut("cleanup.policy")
 	}
 }
 
@@ -340,8 +290,6 @@ func (r *reader) groupKeys(group *node) {
 	}
 	switch promise := config.get("processing.guarantee"); {
 	case promise == nil || group.get("delivery") != nil || strings.EqualFold(promise.text, "at_least_once"):
-	case !slices.Contains([]string{"exactly_once", "exactly_once_beta", "exactly_once_v2"}, strings.ToLower(promise.text)):
-		r.suspect(promise.at, "processing.guarantee is at_least_once or exactly_once_v2, not %s; at_least_once is simulated", shown(promise.text))
 	case group.get("forward") == nil:
 		r.suspect(promise.at, "processing.guarantee: exactly once is a promise about what a group writes, and the scenario does not say where; add forward: TOPIC, else at_least_once is simulated")
 	default:

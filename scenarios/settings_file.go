@@ -214,8 +214,11 @@ func (s *settingsFile) overruled(h hit, protocol *node) bool {
 		return false
 	}
 	switch h.kafka {
-	case "partition.assignment.strategy", "group.protocol":
+	case "partition.assignment.strategy":
 		return true
+	case "group.protocol": // a value that is invalid or not modelled must still be reported
+		_, unusable := s.judge.classifyUnusable(h.kafka, h.value)
+		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
 		if protocol.is("consumer") {
 			s.suspect(s.line(h.property), "%s is the broker's in the consumer protocol, and left out", h.kafka)

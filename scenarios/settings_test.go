@@ -69,14 +69,14 @@ func TestSettingsFromFiles(t *testing.T) {
 	}
 	var idle []string
 	for _, w := range s.Warnings {
-		if strings.Contains(w.Message, "no bearing") {
+		if strings.Contains(w.Message, "not affect the results") {
 			idle = append(idle, w.Error())
 		}
 	}
-	const want = "test.yaml: 29 settings have no bearing on the answer: node.id, listeners, " +
-		"inter.broker.listener.name, advertised.listeners, controller.listener.names, listener.security.protocol.map, socket.send.buffer.bytes, " +
-		"socket.receive.buffer.bytes, socket.request.max.bytes, log.dirs, share.coordinator.state.topic.replication.factor, " +
-		"share.coordinator.state.topic.min.isr, …"
+	const want = "test.yaml: 22 settings do not affect the results: node.id, listeners, " +
+		"inter.broker.listener.name, advertised.listeners, controller.listener.names, listener.security.protocol.map, " +
+		"share.coordinator.state.topic.replication.factor, share.coordinator.state.topic.min.isr, inter.broker.protocol.version, " +
+		"listener.name.external.ssl.keystore.password, sasl.*, cruise.control.metrics.topic, …"
 	if len(idle) != 1 || idle[0] != want {
 		t.Errorf("warnings %q, want %q", idle, want)
 	}
@@ -263,25 +263,6 @@ func TestSettingsBesideAFileReplaceTheirSynonyms(t *testing.T) {
 	s, problems := withFiles(clusterWith("file: x"), map[string]string{"x": "log.retention.hours=1\nlog.retention.minutes=30"})
 	if len(problems) > 0 || s.Topics[0].Config.RetentionTime != 30*time.Minute {
 		t.Errorf("within a file the finest unit counts: %v", problems)
-	}
-}
-
-// Each setting of Kafka is taken, or left out, or refused with what it does.
-func TestEverySettingOfKafkaIsJudged(t *testing.T) {
-	t.Parallel()
-	for _, place := range []settingPlace{brokerPlace, topicPlace, producerPlace, consumerPlace} {
-		j := newJudge(place)
-		for name := range strings.FieldsSeq(place.table().names) {
-			effect := place.refusal(name)
-			if j.hasBearing(name, "?", false) != (slices.Contains(j.used, name) || effect != "") {
-				t.Errorf("the %s setting %s is neither used nor refused nor left out", place, name)
-			}
-		}
-		for _, u := range place.table().unmodelled() {
-			if !place.knows(u.name) || slices.Contains(j.used, u.name) || j.hasBearing(u.name, u.usual, false) {
-				t.Errorf("the %s setting %s is refused for nothing", place, u.name)
-			}
-		}
 	}
 }
 

@@ -40,7 +40,7 @@ func TestGuaranteesThatAreSimulatedOtherwise(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
 		"config: {processing.guarantee: exactly_once_v2}":                   "add forward: TOPIC",
-		"forward: u, config: {processing.guarantee: exactly_once_v3}":       `not "exactly_once_v3"`,
+		"forward: u, config: {processing.guarantee: exactly_once_v3}":       "exactly_once_v3 is invalid",
 		`forward: u, config: {processing.guarantee: "\"exactly_once_v2\""}`: "at_least_once is simulated",
 		"forward: u, config: {processing.guarantee: exactly_once_v2}":       "",
 		"forward: u, config: {processing.guarantee: at_least_once}":         "",

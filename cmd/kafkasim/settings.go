@@ -22,6 +22,8 @@ type inEffect struct {
 	From    string   `json:"from"`
 	Default string   `json:"default_of"`
 	Matters bool     `json:"matters"`
+	Status  string   `json:"status"`
+	Reason  string   `json:"reason,omitempty"`
 }
 
 func (s *session) settingsCommand() *cobra.Command {
@@ -73,7 +75,7 @@ func (s *session) settings(name string, wanted, set []string, asJSON bool) error
 	rows := []inEffect{}
 	for _, of := range all {
 		for _, e := range of.Settings {
-			rows = append(rows, inEffect{of.Paths, e.Name, e.Value, e.From, e.Default, !e.Idle})
+			rows = append(rows, inEffect{of.Paths, e.Name, e.Value, e.From, e.Default, e.Status != scenarios.Harmless, e.Status.String(), e.Reason})
 		}
 	}
 	return s.printJSON(rows)
@@ -149,8 +151,11 @@ func settingRows(out *bytes.Buffer, rows []scenarios.InEffect, width int) {
 			value = max(value, n)
 		}
 	}
-	for _, e := range rows {
+	for i, e := range rows {
 		hang(out, fmt.Sprintf("  %-*s  %-*s  ", name, e.Name, value, valueInWords(e.Value)), originInWords(e), width)
+		if e.Reason != "" && (i+1 == len(rows) || rows[i+1].Reason != e.Reason) { // rows with the same reason are adjacent
+			hang(out, "      ", e.Reason+".", width)
+		}
 	}
 }
 
@@ -160,7 +165,15 @@ func originInWords(e scenarios.InEffect) string {
 	if e.Default != "" {
 		words = "default of " + e.Default
 	}
-	if e.Idle {
+	switch e.Status {
+	case scenarios.Modelled:
+	case scenarios.InvalidValue:
+		words += ", invalid"
+	case scenarios.NotModelled:
+		words += ", not modelled"
+	case scenarios.AssumedValue:
+		words += ", as assumed"
+	case scenarios.Harmless:
 		words += ", no effect"
 	}
 	return words

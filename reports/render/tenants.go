@@ -22,13 +22,14 @@ func Tenants(w io.Writer, t *tenants.Table, options TerminalOptions) error {
 	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour}
 	p.paragraph("", faint, clean(t.Scenario+" · "+strings.Join(tenantsParts(t), " · ")))
 	p.line("")
+	p.doubts(t.Doubts)
 	p.paragraph("", bold, clean(t.Words()))
 	p.add(tenantsTable(t))
 	p.line("")
 	for _, note := range t.Notes {
 		p.paragraph("", normal, clean(note))
 	}
-	p.warnings(t.Warnings)
+	p.warnings(withoutDoubts(t.Warnings, t.Doubts))
 	if _, err := io.WriteString(w, p.out.String()); err != nil {
 		return fmt.Errorf("writing the table: %w", err)
 	}
@@ -95,11 +96,11 @@ const fewIslands = 4
 
 func tenantsReport(t *tenants.Table) *document {
 	d := &document{title: t.Scenario + ", by tenant", parts: tenantsParts(t), lead: t.Words()}
-	blocks := []block{{table: tenantsTable(t)}}
+	blocks := append(doubtBlocks(t.Doubts), block{table: tenantsTable(t)})
 	for _, note := range t.Notes {
 		blocks = append(blocks, paragraph(note))
 	}
-	for _, w := range t.Warnings {
+	for _, w := range withoutDoubts(t.Warnings, t.Doubts) {
 		blocks = append(blocks, marked("Warning: ", unsure, w))
 	}
 	d.add(section{"tenants", "Tenant by tenant", blocks})

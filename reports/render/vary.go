@@ -20,6 +20,7 @@ func Varied(w io.Writer, t *vary.Table, options TerminalOptions) error {
 	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour}
 	p.paragraph("", faint, clean(t.Scenario+" · "+strings.Join(variedParts(t), " · ")))
 	p.line("")
+	p.doubts(t.Doubts)
 	p.paragraph("", bold, clean(t.Words()))
 	p.add(variedTable(t))
 	if len(t.Alike()) > 0 {
@@ -31,7 +32,7 @@ func Varied(w io.Writer, t *vary.Table, options TerminalOptions) error {
 		}
 		p.paragraph("", normal, clean(note))
 	}
-	p.warnings(t.Warnings)
+	p.warnings(withoutDoubts(t.Warnings, t.Doubts))
 	if _, err := io.WriteString(w, p.out.String()); err != nil {
 		return fmt.Errorf("writing the table: %w", err)
 	}
@@ -83,14 +84,14 @@ func variedTable(t *vary.Table) *table {
 
 func variedReport(t *vary.Table) *document {
 	d := &document{title: t.Scenario + ", varied", parts: variedParts(t), lead: t.Words()}
-	blocks := []block{{table: variedTable(t)}}
+	blocks := append(doubtBlocks(t.Doubts), block{table: variedTable(t)})
 	if len(t.Alike()) > 0 {
 		blocks = append(blocks, paragraph("Also "+alikeWords(t)+"."))
 	}
 	for _, note := range append(t.Legend(), t.Notes...) {
 		blocks = append(blocks, paragraph(note))
 	}
-	for _, w := range t.Warnings {
+	for _, w := range withoutDoubts(t.Warnings, t.Doubts) {
 		blocks = append(blocks, marked("Warning: ", unsure, w))
 	}
 	d.add(section{"values", "Value by value", blocks})

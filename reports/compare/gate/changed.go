@@ -44,7 +44,7 @@ func changes(before, now *scenarios.Spec) []change {
 		if e.Default != "" { // nobody says it any more
 			from, _, _ = strings.Cut(was[of].From, ":")
 		}
-		if was[of].Value != e.Value && !e.Idle && from != "" && from != "--set" {
+		if was[of].Value != e.Value && e.Status == scenarios.Modelled && from != "" && from != "--set" {
 			all = append(all, changeAt(e.Name, from, now.Source))
 		}
 	})

@@ -39,6 +39,7 @@ type Table struct {
 	Ways         []Way    `json:"ways"`
 	Notes        []string `json:"notes"`
 	Warnings     []string `json:"warnings"`
+	Doubts       []string `json:"doubts,omitempty"` // the scenario's warnings that precede the result, each once
 
 	Text string `json:"-"` // of the scenario
 }
@@ -87,6 +88,9 @@ func Of(all []scenarios.Tenant, runs []Run, notes []string) *Table {
 		}
 		for _, w := range run.Set.Warnings {
 			t.Warnings = append(t.Warnings, whose+": "+w)
+			if slices.Contains(run.Spec.Doubts(), w) && !slices.Contains(t.Doubts, w) {
+				t.Doubts = append(t.Doubts, w)
+			}
 		}
 	}
 	return t

@@ -35,6 +35,7 @@ type Table struct {
 	First        *int     `json:"first"` // the first row that meets all objectives, from 0; null: none does
 	Notes        []string `json:"notes"` // what was derived for a value
 	Warnings     []string `json:"warnings"`
+	Doubts       []string `json:"doubts,omitempty"` // the Warnings that precede the result (result.About)
 
 	Runs  []Run `json:"-"`
 	names []string
@@ -142,8 +143,9 @@ func (t *Table) Name(i int) string { return t.names[i] }
 // it is about all.
 func (t *Table) warn() {
 	about := map[string][]string{}
-	var order []string
+	var order, doubts []string
 	for i := range t.Runs {
+		doubts = append(doubts, t.Runs[i].Set.About.Doubts...)
 		for _, w := range t.Runs[i].Set.Warnings {
 			if about[w] == nil {
 				order = append(order, w)
@@ -152,10 +154,14 @@ func (t *Table) warn() {
 		}
 	}
 	for _, w := range order {
+		doubt := slices.Contains(doubts, w)
 		if who := about[w]; len(who) < len(t.Runs) {
 			w = strings.Join(who, "; ") + ": " + w
 		}
 		t.Warnings = append(t.Warnings, w)
+		if doubt {
+			t.Doubts = append(t.Doubts, w)
+		}
 	}
 }
 
