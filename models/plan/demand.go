@@ -21,6 +21,8 @@ type Demand struct {
 	Groups float64       // that read a byte, over all topics
 	// Kept is how much is kept at once, one copy of it.
 	Kept unit.Bytes
+	// Deleted is how much has been deleted but still occupies the disks at the peak (file.delete.delay.ms), per replica.
+	Deleted unit.Bytes
 	// Stored is how much lies in object storage: all but the newest segments, each once.
 	Stored unit.Bytes
 	// Partitions are given, or 0 to be chosen.
@@ -45,6 +47,7 @@ type Demand struct {
 func (d Demand) Times(f float64) Demand {
 	d.In *= unit.ByteRate(f)
 	d.Kept = unit.Bytes(float64(d.Kept) * f)
+	d.Deleted = unit.Bytes(float64(d.Deleted) * f)
 	d.Stored = unit.Bytes(float64(d.Stored) * f)
 	return d
 }

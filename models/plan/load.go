@@ -31,6 +31,7 @@ func (d *Demand) Fill(l Load) {
 	}, day)
 	d.In, d.Mean = l.Peak, (1+1/l.Swing)/2
 	d.Kept = unit.Bytes(math.Round(keptAtOnce(c, l.Retention)))
+	d.Deleted = unit.Bytes(float64(l.Peak) * scenarios.DefaultFileDeleteDelay.Seconds())
 	if l.Local > 0 {
 		d.Stored, d.Kept = d.Kept, unit.Bytes(math.Round(keptAtOnce(c, l.Local)))
 	}
@@ -45,7 +46,7 @@ func (d *Demand) FillFrom(spec *scenarios.Spec) error {
 	if i := slices.IndexFunc(spec.Producers, waits); i >= 0 {
 		return fmt.Errorf("producer %s is as fast as its answers (arrivals: after_ack), so its load is not known; give it a rate and other arrivals", spec.Producers[i].Name)
 	}
-	var in, written, read, kept, replicas float64
+	var in, written, read, kept, deleted, replicas float64
 	for t := range spec.Topics {
 		topic := &spec.Topics[t]
 		one := topicDemand(spec, t)
@@ -54,6 +55,7 @@ func (d *Demand) FillFrom(spec *scenarios.Spec) error {
 		written += float64(one.In) * one.Copies
 		read += float64(one.In) * one.Groups
 		kept += float64(one.Kept) * one.Copies
+		deleted += float64(one.Deleted) * one.Copies
 		replicas += float64(topic.Partitions) * one.Copies
 		if one.In > 0 && keptForever(topic) {
 			return fmt.Errorf("topic %s is kept forever: no disk is large enough; give it a time, as in --set topics.%s.config.retention.ms=604800000", topic.Name, topic.Name)
@@ -63,7 +65,7 @@ func (d *Demand) FillFrom(spec *scenarios.Spec) error {
 		return errors.New("nothing is produced in it")
 	}
 	d.In, d.Copies, d.Groups = unit.ByteRate(in), written/in, read/in
-	d.Kept = unit.Bytes(kept / d.Copies)
+	d.Kept, d.Deleted = unit.Bytes(kept/d.Copies), unit.Bytes(deleted/d.Copies)
 	d.Partitions = int(math.Round(replicas / d.Copies))
 	bytes, records, peaks := 0.0, 0.0, 0.0
 	for i := range spec.Producers {

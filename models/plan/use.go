@@ -109,12 +109,12 @@ func (d *Demand) Uses(b *Broker, n int) []Use {
 // remembers is how many seconds of what is written the page cache holds.
 func (b *Broker) remembers(write unit.ByteRate) float64 { return float64(b.PageCache) / float64(write) }
 
-// space is what a broker's disks hold: its part of all copies, up to a segment more a
+// space is what a broker's disks hold: its part of all copies and of deleted files, up to a segment more a
 // replica, as the active one is not deleted (UnifiedLog.deleteOldSegments), and its part of
 // what a lost broker held, where one may be lost for good. fixed is what the segments take.
 func (d *Demand) space(n int) (bytes, fixed float64) {
 	fixed = float64(d.PartitionsOn(n)) * d.Copies / float64(n) * min(segment, float64(d.Kept)/float64(d.PartitionsOn(n)))
-	bytes = float64(d.Kept)*d.Copies/float64(n) + fixed
+	bytes = float64(d.Kept+d.Deleted)*d.Copies/float64(n) + fixed
 	if d.Survives != Whole && float64(n) > d.Copies { // else all that are left have a copy already
 		bytes, fixed = bytes*float64(n)/float64(n-1), fixed*float64(n)/float64(n-1)
 	}

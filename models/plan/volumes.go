@@ -46,6 +46,8 @@ func Volumes(spec *scenarios.Spec) []guarantee.Bound {
 // topicDemand is what one topic asks of its cluster.
 func topicDemand(spec *scenarios.Spec, topic int) Demand {
 	d := Demand{In: produced(spec, topic), Copies: float64(spec.Topics[topic].ReplicationFactor), Kept: keptOf(spec, topic)}
+	// The cap keeps the product within an int64 when the delay is unlimited.
+	d.Deleted = unit.Bytes(float64(d.In) * min(spec.Topics[topic].Config.FileDeleteDelay, year).Seconds())
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; slices.Contains(g.Topics, topic) && spec.Clusters[g.Cluster].GroupsStart() {
 			d.Groups++
@@ -82,15 +84,16 @@ func keptTerm(spec *scenarios.Spec, topic int, d *Demand) guarantee.Term {
 	t := &spec.Topics[topic]
 	brokers, partitions, segment := float64(len(spec.Clusters[t.Cluster].Brokers)), float64(t.Partitions), float64(t.Config.SegmentBytes)
 	term := guarantee.Term{
-		Name: "records of a topic", Of: t.Name, Formula: "RF × (bytes kept + partitions × segment) ÷ brokers",
+		Name: "records of a topic", Of: t.Name, Formula: "RF × (bytes kept + bytes awaiting deletion + partitions × segment) ÷ brokers",
 		Inputs: []guarantee.Input{
 			{Name: "bytes kept", Value: float64(d.Kept), Unit: "bytes"},
+			{Name: "bytes awaiting deletion", Value: float64(d.Deleted), Unit: "bytes"},
 			{Name: "RF", Value: d.Copies},
 			{Name: "partitions", Value: partitions},
 			{Name: "segment", Value: segment, Unit: "bytes"},
 			{Name: "brokers", Value: brokers},
 		},
-		Result: d.Copies * (float64(d.Kept) + partitions*segment) / brokers,
+		Result: d.Copies * (float64(d.Kept+d.Deleted) + partitions*segment) / brokers,
 	}
 	if keptForever(t) {
 		term.Result, term.None = 0, "nothing of topic "+t.Name+" is ever deleted"

@@ -1,0 +1,33 @@
+package plan
+
+import (
+	"math"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// A minute of deleted files at 50 MB/s takes 3 GB on each of three brokers that hold one replica each.
+func TestDiskSpaceIncludesDeletedFiles(t *testing.T) {
+	t.Parallel()
+	space := func(delay string) float64 {
+		spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: small-volume
+duration: 20 min
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 1, replication_factor: 3, config: {retention.bytes: 8589934592, file.delete.delay.ms: `+delay+`}}]
+producers: [{name: p, topic: t, rate: 50 MB/s, record_size: 10 KB}]
+`), nil)
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		var d Demand
+		if err := d.FillFrom(spec); err != nil {
+			t.Fatal(err)
+		}
+		bytes, _ := d.space(3)
+		return bytes
+	}
+	if more := space("60000") - space("0"); math.Abs(more-3e9) > 10 { // rounding to whole bytes
+		t.Errorf("the delay adds %g bytes, want 3e9", more)
+	}
+}
