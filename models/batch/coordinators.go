@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -59,11 +60,8 @@ func (w *coordinators) onGroup(now sim.Time, id msgID) {
 	}
 	call := &w.consumers.calls[m.call]
 	if g.coordinator != m.to {
-		r := &call.request
-		call.response = groups.GroupResponse{
-			Kind: r.Kind, Error: groups.NotCoordinator, Key: r.Key, Generation: groups.NoGeneration, Leader: groups.NoMember(), Sequence: r.Sequence,
-		}
-		if r.Kind == groups.GroupHeartbeat && w.staleCoordinator(m.to, group) {
+		call.response = notCoordinator(&call.request)
+		if call.request.Kind == groups.GroupHeartbeat && w.staleCoordinator(m.to, group) {
 			call.response.Error = groups.NoGroupError
 		}
 		w.reply(id, msgGroupReply, 100, now)
@@ -73,6 +71,13 @@ func (w *coordinators) onGroup(now sim.Time, id msgID) {
 	w.group(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		return machine.OnRequest(now, call.request, out)
 	})
+}
+
+// notCoordinator is the response of a broker that does not coordinate the group.
+func notCoordinator(r *groups.GroupRequest) groups.GroupResponse {
+	return groups.GroupResponse{
+		Kind: r.Kind, Error: groups.NotCoordinator, Key: r.Key, Generation: groups.NoGeneration, Leader: groups.NoMember(), Sequence: r.Sequence,
+	}
 }
 
 // coordinatorFor is the broker that b takes for a group's coordinator, or -1: the leader of
@@ -196,8 +201,8 @@ func (w *coordinators) coordinatorElected(now sim.Time, rep *replica) {
 		if g.coordinator >= 0 {
 			g.machine.Crash()
 			w.tellGroup(now, k)
-			w.dropHeld(now, g)
 		}
+		w.releaseHeld(now, g, rep.broker)
 		g.coordinator = rep.broker
 		g.machine.BeginLoad()
 		g.loads++
@@ -242,7 +247,11 @@ func (w *coordinators) coordinatorResigned(now sim.Time, rep *replica) {
 	}
 	for k := range w.consumers.groups {
 		g := &w.consumers.groups[k]
-		if g.partition != rep.partition || g.coordinator != rep.broker {
+		if g.partition != rep.partition {
+			continue
+		}
+		if g.coordinator != rep.broker { // its successor has already taken over
+			w.releaseHeld(now, g, rep.broker)
 			continue
 		}
 		g.loads++
@@ -254,17 +263,29 @@ func (w *coordinators) coordinatorResigned(now sim.Time, rep *replica) {
 			g.machine.Crash()
 			w.tellGroup(now, k)
 		}
-		w.dropHeld(now, g)
+		w.releaseHeld(now, g, rep.broker)
 		g.coordinator = -1
 	}
 }
 
-// dropHeld forgets requests that a coordinator held when it went away.
-func (w *coordinators) dropHeld(now sim.Time, g *groupState) {
+// releaseHeld ends the JoinGroup and SyncGroup requests that broker b still holds from its time as the coordinator. A running
+// broker answers NOT_COORDINATOR when it learns of the change (GroupMetadataManager.onUnloaded), which may be after its
+// successor has taken over.
+func (w *coordinators) releaseHeld(now sim.Time, g *groupState, b nodeID) {
+	others := g.waiting[:0]
 	for _, id := range g.waiting {
-		w.up.dropped(now, id)
+		switch m := &w.messages[id]; {
+		case m.to != b:
+			others = append(others, id)
+		case w.processes[b].up:
+			call := &w.consumers.calls[m.call]
+			call.response = notCoordinator(&call.request)
+			w.reply(id, msgGroupReply, 100, now)
+		default:
+			w.up.dropped(now, id)
+		}
 	}
-	g.waiting = g.waiting[:0]
+	g.waiting = others
 }
 
 // appendOffsets appends a record to replica r of a group's offsets partition.
@@ -350,6 +371,7 @@ func (w *coordinators) onCommit(now sim.Time, id msgID) {
 		w.answerCommit(id, now)
 		return
 	}
+	w.keepCommitOrder(m)
 	content := commitContent{group: int32(group), version: -1}
 	for k := range m.parts {
 		content.offsets = append(content.offsets, flatOffset{m.parts[k].flat, m.parts[k].from})
@@ -358,6 +380,27 @@ func (w *coordinators) onCommit(now sim.Time, id msgID) {
 	w.appendOffsets(now, r, content, commitBatchBytes+offsetRecordBytes*int32(len(m.parts)))
 	w.awaitOffsets(now, r, id)
 	w.wakeFetchers(now)
+}
+
+// keepCommitOrder stops an OffsetCommit from undoing a later one of the same member. A broker handles the requests of a
+// connection in order, but the commits of a simulated Java consumer travel independently and can overtake each other.
+func (w *coordinators) keepCommitOrder(m *message) {
+	latest := &w.consumers.members[w.memberOf(m.from)].latestCommit
+	if m.number > latest.ticket {
+		latest.ticket, latest.parts = m.number, append(latest.parts[:0], m.parts...)
+		return
+	}
+	for k := range m.parts {
+		if at := slices.IndexFunc(latest.parts, func(p part) bool { return p.flat == m.parts[k].flat }); at >= 0 {
+			m.parts[k].from = latest.parts[at].from
+		}
+	}
+}
+
+// An appendedCommit is an OffsetCommit that a coordinator has written to its log.
+type appendedCommit struct {
+	ticket int64
+	parts  []part
 }
 
 // answerCommit ends an OffsetCommit or a group's record: its offsets count when

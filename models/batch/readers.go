@@ -112,6 +112,8 @@ type memberState struct {
 	calls      int64 // group requests sent
 	answered   int64 // sequence of the last one answered
 
+	latestCommit appendedCommit // the last sent of its commits that a coordinator has appended
+
 	coordinator      nodeID // broker, or -1
 	coordinatorInc   incarnation
 	coordinatorHeard bool  // it has answered on the present connection
