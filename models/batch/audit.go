@@ -211,7 +211,8 @@ func (w *audit) checkGroups() {
 }
 
 // checkOwners asserts that a partition has one consumer at most among the members of
-// a generation (groups.Group.Has: those that the coordinator knows).
+// a generation (groups.Group.Has: those that the coordinator knows). A franz-go member that has missed a rebalance is exempt
+// until it has given up its old partitions.
 func (w *audit) checkOwners(group int) {
 	gs := &w.consumers.groups[group]
 	if gs.machine.State() != groups.GroupStable {
@@ -222,7 +223,7 @@ func (w *audit) checkOwners(group int) {
 	c.look++
 	for i := gp.first; i < gp.first+gp.count; i++ {
 		m := &w.consumers.members[i]
-		if m.down || len(m.owned) == 0 || m.machine.Generation() != gs.machine.Generation() || !gs.machine.Has(m.machine.Key()) {
+		if m.down || len(m.owned) == 0 || m.machine.HasStaleAssignment() || m.machine.Generation() != gs.machine.Generation() || !gs.machine.Has(m.machine.Key()) {
 			continue
 		}
 		for k := range m.owned {

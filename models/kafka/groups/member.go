@@ -92,6 +92,7 @@ type Member struct {
 	givesUpAt   sim.Time // kgo: end of retries of a request
 	armed       sim.Time // the wake-up asked for
 	leads       bool
+	stale       bool // kgo: the group removed it, and it still has the partitions that it owned before
 }
 
 // revocation is what OnRevoked continues.
@@ -158,6 +159,11 @@ func (m *Member) Joined() sim.Time { return m.joined }
 // Owned is the partitions that it may consume, ascending. The slice is not
 // changed later.
 func (m *Member) Owned() []int32 { return m.owned }
+
+// HasStaleAssignment reports whether other members may own some of its partitions. When JoinGroup fails with
+// UNKNOWN_MEMBER_ID, a cooperative kgo member keeps its partitions until it has revoked them after the next SyncGroup
+// (consumer_group.go handleJoinResp; group_balancer.go AdjustCooperative).
+func (m *Member) HasStaleAssignment() bool { return m.stale }
 
 // AtRest reports whether it has its assignment, and will do nothing but send heartbeats
 // until somebody else changes the group.

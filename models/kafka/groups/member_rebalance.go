@@ -194,6 +194,7 @@ func (m *Member) takeOver(now sim.Time, out []MemberEffect) []MemberEffect {
 
 // change replaces what the member owns.
 func (m *Member) change(mine []int32, out []MemberEffect) []MemberEffect {
+	m.stale = false
 	if slices.Equal(m.owned, mine) { // as it is for most of them in most rebalances
 		return out
 	}
@@ -228,7 +229,7 @@ func (m *Member) lose(out []MemberEffect) []MemberEffect {
 	if len(m.owned) > 0 {
 		out = append(out, MemberEffect{Kind: LosePartitions, Partitions: m.owned})
 	}
-	m.owned = nil
+	m.owned, m.stale = nil, false
 	return out
 }
 

@@ -34,7 +34,7 @@ func (m *Member) onJoinAnswer(now sim.Time, r GroupResponse, out []MemberEffect)
 	case UnknownMemberID:
 		m.joinSeq = 0
 		if m.cfg.kgo() {
-			m.key.Incarnation = NoIncarnation
+			m.key.Incarnation, m.stale = NoIncarnation, len(m.owned) > 0
 		} else {
 			m.reset(true)
 		}
