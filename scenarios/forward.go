@@ -120,6 +120,9 @@ func (s *Spec) Refused(g *Group) string {
 
 // warnOfWriter warns of a group that forwards nothing.
 func (s *resolver) warnOfWriter(g *Group, f *value[fileConsumer]) {
+	if g.Writer != nil {
+		s.warnOfTransactionTimeout("group "+g.Name, g.Writer, f.node)
+	}
 	if record, settings := s.spec.StopsAt(g); record > 0 {
 		s.warn(f.node.at, "group %s stops at its first record, as it can never write %s to topic %s; set %s to %d or more",
 			g.Name, spellBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+batchOverhead)

@@ -132,7 +132,7 @@ func ledgerMetrics() []Metric {
 		{"records.delivered", records, Count, writer, MoreIsBetter, Judged, "distinct records processed by every group that should", nil},
 		{"records.lost.acked", records, Count, writer, LessIsBetter, Judged, "acknowledged, then gone from the log for good before every group read them", nil},
 		{"records.lost.buffer", records, Count, writer, LessIsBetter, Judged, "dropped because the client buffer was full", nil},
-		{"records.lost.expired", records, Count, writer, LessIsBetter, Judged, "the producer gave up, and the record is not in the log", nil},
+		{"records.lost.expired", records, Count, writer, LessIsBetter, Judged, "the producer gave up and the record is not in the log, or its transaction timed out", nil},
 		{"records.lost.unconfirmed", records, Count, writer, LessIsBetter, Judged, "sent with acks=0 and not in the log at the end, unread", nil},
 		{"records.lost.client_crash", records, Count, writer, LessIsBetter, Judged, "in the memory or the open transaction of a producer that died, or offered while it was down", nil},
 		{"records.lost.retention", records, Count, writer, LessIsBetter, Judged, "deleted before a group read them", nil},

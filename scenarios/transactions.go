@@ -64,3 +64,46 @@ func (s *resolver) exactlyOnce(g *Group) {
 		g.Writer.CommitEvery = max(g.Config.AutoCommitInterval, time.Millisecond)
 	}
 }
+
+// AbortedShare is the long-run share of a producer's records that are in transactions that time out.
+//
+// The coordinator looks for expired transactions at a fixed interval (TransactionCoordinator.abortTimedOutTransactions), so
+// a transaction that is only slightly too long may still commit. The next transaction starts right after an abort, and so
+// in step with these checks. That is why the share is counted over a sequence of transactions.
+func (p *Producer) AbortedShare(broker *BrokerConfig) float64 {
+	const (
+		transactions = 1000
+		gap          = time.Millisecond // between two transactions; it only breaks ties
+	)
+	timeout, interval := p.Config.TransactionTimeout, max(broker.TransactionCheckInterval, 1)
+	if !p.Config.Transactional || p.CommitEvery <= timeout {
+		return 0
+	}
+	aborted, committed := 0.0, 0.0
+	phase := gap // of a transaction's start, since the last check
+	for range transactions {
+		lasts := p.CommitEvery
+		if found := timeout + interval - (phase+timeout)%interval; found < lasts {
+			lasts = found
+			aborted += lasts.Seconds()
+		} else {
+			committed += lasts.Seconds()
+		}
+		phase = (phase + lasts + gap) % interval
+	}
+	return aborted / (aborted + committed)
+}
+
+// warnOfTransactionTimeout warns of a producer that commits less often than its transactions time out. who names it.
+func (s *resolver) warnOfTransactionTimeout(who string, p *Producer, at *node) {
+	timeout := p.Config.TransactionTimeout
+	if !p.Config.Transactional || p.CommitEvery < timeout {
+		return
+	}
+	which := "some of its transactions"
+	if p.AbortedShare(&s.spec.Clusters[s.spec.Topics[p.Writes()[0]].Cluster].Config) == 1 {
+		which = "all of its transactions"
+	}
+	s.warn(at.at, "%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",
+		who, spellDuration(p.CommitEvery), spellDuration(timeout), which)
+}

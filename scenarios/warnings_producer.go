@@ -31,6 +31,7 @@ func (s *resolver) warnOfProducer(p *Producer, f *value[fileProducer]) {
 				topic.Name, size))
 		}
 	}
+	s.warnOfTransactionTimeout("producer "+p.Name, p, f.node)
 	if p.Config.Transactional {
 		if !f.is.transactions.is.every.given() {
 			s.warn(f.node.at, "producer %s is taken to commit its transaction every 100 ms; one that commits less often holds read_committed readers back for longer, and loses more when it dies; say how often, as in transactions: {every: 1 s}",

@@ -48,3 +48,26 @@ func TestWarningOfTheTransactionLog(t *testing.T) {
 		t.Errorf("warned of two brokers: %v, cured: %v, of three: %v", warned(), warned("cluster.config."+cure+"=2"), warned("cluster.brokers=3"))
 	}
 }
+
+// TestWarningOfTheTransactionTimeout covers producers and the groups that write in transactions.
+func TestWarningOfTheTransactionTimeout(t *testing.T) {
+	t.Parallel()
+	const source = `scenario: timeouts
+duration: 10 s
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 1, replication_factor: 3}, {name: out, partitions: 1, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, transactions: {every: 1 s}}, {name: g, transactions: {every: 1 s}}]
+consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}, forward: out, delivery: exactly_once}]
+`
+	for _, x := range []struct{ set, want string }{
+		{"producers.p.transactions.every=59 s", ""},
+		{"producers.p.transactions.every=65 s", "abort some of its"},
+		{"producers.p.transactions.every=90 s", "abort all of its"},
+		{"producers.g.config.transaction.timeout.ms=500", "group g commits every 1 s"},
+	} {
+		warnings := mustParse(t, source, x.set).Warnings
+		if x.want == "" && len(warnings) > 0 || x.want != "" && (len(warnings) != 1 || !strings.Contains(warnings[0].Message, x.want)) {
+			t.Errorf("with %s: warnings %+v, want %q", x.set, warnings, x.want)
+		}
+	}
+}

@@ -26,12 +26,23 @@ func (w *coordinators) offerOffsets(now sim.Time, i memberID) (wait time.Duratio
 	later := max(m.config.Config.RetryBackoff, markersWait)
 	request, err := m.machine.CommitRequest()
 	switch {
-	case m.spoiled || m.failed || w.transactions.of[m.writer].fenced:
+	case m.spoiled || m.failed || m.machine.HasStaleAssignment(): // kgo's GroupTransactSession aborts when partitions are revoked
 		return 0, offerRefused
 	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || w.saysNothing(g.coordinator) || !w.processes[g.coordinator].up):
 		return later, offerLater
 	case err != groups.NoGroupError:
 		return 0, offerRefused
+	}
+	// The offsets' partition joins the transaction like any other (CoordinatorRuntime.maybeStartTransactionVerification).
+	t := &w.transactions.of[m.writer]
+	if t.decided { // CONCURRENT_TRANSACTIONS
+		return markersWait, offerLater
+	}
+	if t.began == sim.Never {
+		if _, standing := w.coordinator(now, m.writer); standing != coordinates {
+			return later, offerLater
+		}
+		t.begin(now)
 	}
 	w.group(now, m.group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		err, out = machine.OnCommit(now, request, out)
@@ -45,7 +56,6 @@ func (w *coordinators) offerOffsets(now sim.Time, i memberID) (wait time.Duratio
 	case err != groups.NoGroupError:
 		return 0, offerRefused
 	}
-	t := &w.transactions.of[m.writer]
 	t.offsets, t.written = append(t.offsets[:0], m.offered...), offsetsMark{}
 	return w.exchange(now, m.node, g.coordinator) + w.replication(lead), offerTaken
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -61,6 +62,60 @@ func visibleCopies(w *world) (copies map[recordID]int, most int) {
 	return copies, most
 }
 
+// checkDelivery runs the faults of a seed and checks the delivery guarantee. It returns the most copies of one record and
+// the number of records without a copy.
+func checkDelivery(t *testing.T, seed uint64, delivery string) (most, missing int) {
+	t.Helper()
+	a := killings(seed, delivery)
+	s := a.set(t)
+	o := s.run(0)
+	copies, most := visibleCopies(&s.runner.world)
+	missing = int(o.value("records.generated")) - len(copies)
+	if delivery != "at_least_once" && (most > 1 || o.value("records.duplicated.consumed") > 0) || delivery != "at_most_once" && missing > 0 {
+		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s", seed, missing, most, o.value("records.duplicated.consumed"), a.text())
+	}
+	return most, missing
+}
+
+// TestDeliveriesThatOnceFailed keeps seeds of the long search that found defects.
+func TestDeliveriesThatOnceFailed(t *testing.T) {
+	t.Parallel()
+	checkDelivery(t, 563, "exactly_once")  // a batch is appended during a leader change
+	checkDelivery(t, 114, "exactly_once")  // a replaced coordinator holds JoinGroup requests
+	checkDelivery(t, 1761, "at_most_once") // a commit overtakes the previous one
+}
+
+// TestReplacedCoordinatorAnswersHeldJoins: the coordinator is paused during a rebalance and replaced. When it resumes, it
+// answers the JoinGroup that it holds with NOT_COORDINATOR, so the member does not wait for its request timeout of 305 s.
+func TestReplacedCoordinatorAnswersHeldJoins(t *testing.T) {
+	t.Parallel()
+	a := act{
+		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
+		consumers: "  - {group: g, topics: [events], members: 3, client: java, processing: {time: 1 ms}, config: {session.timeout.ms: 20000}}\n",
+	}
+	coordinator := warm(t, a.text(), time.Second).consumers.groups[0].coordinator
+	a.faults = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
+		fmt.Sprintf("  - {at: 10 s, kind: broker_pause, target: broker %d, duration: 15 s}\n", coordinator+1)
+	o := a.set(t).run(0)
+	within(t, "records that wait at the end", o.value("records.in_flight_at_end"), 0, 0)
+}
+
+// TestOvertakenCommitDoesNotUndoALaterOne: a member's commits take effect in the order in which it sent them.
+func TestOvertakenCommitDoesNotUndoALaterOne(t *testing.T) {
+	t.Parallel()
+	w := warm(t, act{
+		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
+		consumers: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 1 ms}}\n",
+	}.text(), time.Second)
+	from := w.consumers.members[0].node
+	earlier := message{from: from, number: w.tickets + 1, parts: []part{{flat: 0, from: 10}, {flat: 1, from: 7}}}
+	w.keepCommitOrder(&message{from: from, number: w.tickets + 2, parts: []part{{flat: 0, from: 20}}})
+	w.keepCommitOrder(&earlier)
+	if a, b := earlier.parts[0].from, earlier.parts[1].from; a != 20 || b != 7 {
+		t.Errorf("the overtaken commit writes offsets %d and %d, want 20 and 7", a, b)
+	}
+}
+
 // TestDeliveries: whatever is killed, exactly_once writes one copy of each record that readers of what is committed see,
 // at_least_once loses none, and at_most_once doubles none.
 func TestDeliveries(t *testing.T) {
@@ -68,19 +123,12 @@ func TestDeliveries(t *testing.T) {
 		t.Run(delivery, func(t *testing.T) {
 			doubled, lost := 0, 0
 			for seed := range uint64(effort.Choose(2, 15, 2000)) {
-				a := killings(seed, delivery)
-				s := a.set(t)
-				o := s.run(0)
-				copies, most := visibleCopies(&s.runner.world)
-				missing := int(o.value("records.generated")) - len(copies)
+				most, missing := checkDelivery(t, seed, delivery)
 				if most > 1 {
 					doubled++
 				}
 				if missing > 0 {
 					lost++
-				}
-				if delivery != "at_least_once" && (most > 1 || o.value("records.duplicated.consumed") > 0) || delivery != "at_most_once" && missing > 0 {
-					t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s", seed, missing, most, o.value("records.duplicated.consumed"), a.text())
 				}
 			}
 			if delivery == "at_least_once" && doubled == 0 || delivery == "at_most_once" && lost == 0 {

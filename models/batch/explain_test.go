@@ -23,30 +23,49 @@ func TestWhatTheLedgerCountsCanBeExplained(t *testing.T) {
 		return !slices.ContainsFunc(explain.Subjects(), func(metric string) bool { return timesTold(told, metric) == 0 })
 	}
 	for seed := uint64(1000); seed < uint64(1000+least) || seed < uint64(1000+most) && !all(); seed++ {
-		text, _ := swarmScenario(seed)
-		plane, err := New(parse(t, text))
-		if err != nil {
-			t.Fatal(err)
-		}
-		rep, s, err := plane.NewRunner().Follow(t.Context(), 0)
-		if err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
-		}
-		for _, metric := range explain.Subjects() {
-			telling, found := explain.Tell(s, metric)
-			value := outcome{t, rep}.value(metric)
-			if counted := value > 0 && (metric != explain.Stall || value >= explain.WorthTelling.Seconds()); counted != found && metric != explain.Lag { // which is sampled
-				t.Errorf("seed %d: the ledger has %s = %g, explained: %v", seed, metric, value, found)
-			}
-			if found {
-				told[metric+": "+telling.Class]++
-				checkTelling(t, seed, s, rep, &telling)
-			}
-		}
+		checkExplanations(t, seed, told)
 	}
 	t.Logf("%v", told)
 	if !testing.Short() && !all() {
 		t.Error("a kind of loss came up in no scenario: more of them are needed")
+	}
+}
+
+// checkExplanations checks every explanation of a random scenario, and counts each in told by its metric and class.
+func checkExplanations(t *testing.T, seed uint64, told map[string]int) {
+	t.Helper()
+	text, _ := swarmScenario(seed)
+	plane, err := New(parse(t, text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rep, s, err := plane.NewRunner().Follow(t.Context(), 0)
+	if err != nil {
+		t.Errorf("seed %d: %v", seed, err)
+		return
+	}
+	for _, metric := range explain.Subjects() {
+		telling, found := explain.Tell(s, metric)
+		value := outcome{t, rep}.value(metric)
+		if counted := value > 0 && (metric != explain.Stall || value >= explain.WorthTelling.Seconds()); counted != found && metric != explain.Lag { // which is sampled
+			t.Errorf("seed %d: the ledger has %s = %g, explained: %v", seed, metric, value, found)
+		}
+		if found {
+			told[metric+": "+telling.Class]++
+			checkTelling(t, seed, s, rep, &telling)
+		}
+	}
+}
+
+// TestExplanationsThatOnceFailed keeps seeds of the long search that found defects.
+func TestExplanationsThatOnceFailed(t *testing.T) {
+	effort.Slow(t)
+	for _, seed := range []uint64{
+		1053, // the lost record is the copy in a retry topic
+		1313, // the network partition is one of more steps than are shown
+		1326, // a cooperative franz-go member misses a rebalance
+	} {
+		checkExplanations(t, seed, map[string]int{})
 	}
 }
 

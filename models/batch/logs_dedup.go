@@ -46,13 +46,14 @@ func (w *logs) remember(rep *replica) {
 // recallTransactions finds in a new leader's log where open transactions begin.
 func (w *logs) recallTransactions(rep *replica) {
 	t := &w.transactions
-	if len(t.of) == 0 {
+	if len(t.of) == 0 || rep.epoch < t.leaders[rep.partition] {
 		return
 	}
+	t.leaders[rep.partition] = rep.epoch
 	t.starts[rep.partition] = t.starts[rep.partition][:0]
 	for _, e := range rep.log.entries {
 		if b := &w.batches[e.batch]; t.has(b) {
-			t.join(b.at, b.producer, b.pid, rep.partition, e.base)
+			t.join(b.producer, rep.partition, e.base)
 		}
 	}
 }

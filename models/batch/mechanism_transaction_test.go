@@ -2,6 +2,8 @@ package batch
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -114,4 +116,76 @@ func TestCoordinatorsWriteAsLeadersDo(t *testing.T) {
 	}
 	want := mean("all") - mean("1")
 	within(t, "ms until a coordinator's record is committed", average(drawn), 0.7*want, 1.3*want)
+}
+
+// TestTransactionsThatTimeOut: a transaction that is open for 8 s is aborted after 3 to 4 s. Its records are lost to
+// read_committed consumers and to topics without consumers, and are delivered to read_uncommitted consumers.
+func TestTransactionsThatTimeOut(t *testing.T) {
+	t.Parallel()
+	const reader = "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: %s}}\n"
+	for _, client := range []string{"java", "franz-go"} {
+		for _, x := range []struct {
+			name, every, consumers string
+			least, most            float64 // share of the records that is lost
+		}{
+			{"read_committed", "8 s", fmt.Sprintf(reader, "read_committed"), 1, 1},
+			{"no consumer", "8 s", "", 1, 1},
+			// Only the few records that are sent before the producer learns of an abort are rejected.
+			{"read_uncommitted", "8 s", fmt.Sprintf(reader, "read_uncommitted"), 0.001, 0.02},
+			{"in time", "2 s", fmt.Sprintf(reader, "read_committed"), 0, 0},
+		} {
+			o := act{
+				cluster: containers + ", config: {transaction.abort.timed.out.transaction.cleanup.interval.ms: 1000}",
+				producers: fmt.Sprintf("  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: %s, transactions: {every: %s}, config: {transaction.timeout.ms: 3000}}\n",
+					client, x.every),
+				consumers: x.consumers,
+			}.set(t).run(0)
+			name, lost := client+", "+x.name, o.value("records.lost.expired")
+			within(t, name+": the share of records that is lost", lost/o.value("records.generated"), x.least, x.most)
+			within(t, name+": records neither lost nor delivered", o.value("records.generated")-lost-o.value("records.delivered"), 0, 0)
+			within(t, name+": phantom records", o.value("records.phantom"), 0, 0)
+		}
+	}
+}
+
+// TestConsumersWhoseTransactionsTimeOut: an exactly-once group that never commits reads its input again and again, so the
+// records stay in flight. An at-least-once group has committed its offsets, so the records are lost.
+func TestConsumersWhoseTransactionsTimeOut(t *testing.T) {
+	t.Parallel()
+	for _, client := range []string{"java", "franz-go"} {
+		for delivery, end := range map[string]string{"exactly_once": "records.in_flight_at_end", "at_least_once": "records.lost.expired"} {
+			s := act{
+				cluster: containers + ", config: {transaction.abort.timed.out.transaction.cleanup.interval.ms: 1000}",
+				topics:  events + "  - {name: copies, partitions: 2, replication_factor: 3}\n",
+				producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B}\n" +
+					"  - {name: g, transactions: {every: 8 s}, config: {transaction.timeout.ms: 3000}}\n",
+				consumers: fmt.Sprintf("  - {group: g, topics: [events], members: 1, forward: copies, delivery: %s, client: %s, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest}}\n",
+					delivery, client),
+				duration: "15 s", drain: "15 s",
+			}.set(t)
+			o := s.run(0)
+			name := client + ", " + delivery
+			copies, _ := visibleCopies(&s.runner.world)
+			within(t, name+": committed copies", float64(len(copies)), 0, 0)
+			within(t, name+": "+end, o.value(end), o.value("records.generated"), o.value("records.generated"))
+			if s.runner.world.consumers.members[0].failed {
+				t.Errorf("%s: the consumer has stopped", name)
+			}
+		}
+	}
+}
+
+// TestPollThatOutlastsTheTransaction: 100 records of 50 ms take longer than the transaction may be open.
+func TestPollThatOutlastsTheTransaction(t *testing.T) {
+	t.Parallel()
+	o := act{
+		cluster: containers + ", config: {transaction.abort.timed.out.transaction.cleanup.interval.ms: 1000}",
+		topics:  events + "  - {name: copies, partitions: 1, replication_factor: 3}\n",
+		producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B}\n" +
+			"  - {name: g, config: {transaction.timeout.ms: 2000}}\n",
+		consumers: "  - {group: g, topics: [events], members: 1, forward: copies, delivery: exactly_once, client: java, processing: {time: 50 ms}, config: {max.poll.records: 100}}\n",
+	}.set(t).run(0)
+	if !slices.ContainsFunc(o.rep.Warnings, func(w string) bool { return strings.Contains(w, "longer than transaction.timeout.ms") }) {
+		t.Errorf("no warning names the timeout: %q", o.rep.Warnings)
+	}
 }

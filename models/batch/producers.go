@@ -202,7 +202,7 @@ func (w *producers) globalBatch(i producerID, local producer.BatchID) batchID {
 	id := p.global[local]
 	if id == noBatch {
 		id = batchID(len(w.batches))
-		w.batches = append(w.batches, batchState{producer: i, partition: p.first + kafka.PartitionID(b.Partition), commit: -1})
+		w.batches = append(w.batches, batchState{producer: i, partition: p.first + kafka.PartitionID(b.Partition), commit: -1, txn: p.stint.epoch})
 		p.global[local] = id
 	}
 	g := &w.batches[id]
@@ -284,6 +284,9 @@ func (w *producers) batchDone(now sim.Time, i producerID, e *producer.Effect) {
 	case producer.OutcomeExpired, producer.OutcomeRetriesExhausted, producer.OutcomeFatal, producer.OutcomeBufferFull,
 		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit:
 		b.fate = fateFailed
+		if e.Outcome != producer.OutcomeSplit && w.isFenced(i) {
+			w.onFenced(now, i, b)
+		}
 	}
 	w.noteSettled(now, g)
 	w.tellWriter(now, i, g, e.Outcome)
@@ -303,7 +306,7 @@ func (w *producers) tellWriter(now sim.Time, i producerID, id batchID, how produ
 	member := w.plan.producers[i].member
 	switch {
 	case member < 0 || how == producer.OutcomeCrashed || how == producer.OutcomeSplit:
-	case how == producer.OutcomeAcked:
+	case how == producer.OutcomeAcked, id != noBatch && w.batches[id].timedOut:
 		w.up.copiesArrived(now, member, id)
 	default:
 		w.up.copyRefused(member)
@@ -455,7 +458,7 @@ func (w *producers) restartProducer(now sim.Time, i producerID) {
 	if !p.down {
 		return
 	}
-	w.abortTransaction(now, i) // InitProducerId does that for the new process (TransactionCoordinator)
+	w.initTransactions(now, i)
 	w.start(w.producerNode(i))
 	w.tellLife(now, w.producerNode(i), story.Started)
 	p.down = false

@@ -9,6 +9,7 @@ import (
 type stint struct {
 	stage  stintStage
 	number int64             // of the transaction; events of earlier ones are stale
+	epoch  int32             // the producer epoch in which it sends
 	open   bool              // it has sent something since the last commit
 	offset bool              // the group's coordinator has the offsets that are committed with it
 	held   []producer.Record // what it is to send when the commit is done
@@ -21,6 +22,7 @@ const (
 	writing  stintStage = iota
 	flushing            // it commits, and what it has sent is not all answered
 	ending              // it waits for the coordinator
+	ended               // the coordinator has decided, and its response is on the way
 )
 
 // mayWrite says whether an application may send a record now, which begins a transaction if none is open. While it commits it
@@ -75,6 +77,10 @@ func (w *producers) flushed(now sim.Time, i producerID) {
 // endTransaction asks the coordinator to commit. Where nothing was written there is nobody to ask.
 func (w *producers) endTransaction(now sim.Time, i producerID) {
 	p := &w.producer[i]
+	if w.isFenced(i) {
+		w.recoverFromAbort(now, i)
+		return
+	}
 	if m := w.worker(i); m >= 0 && !p.stint.offset {
 		switch wait, how := w.offerOffsets(now, m); how {
 		case offerRefused:
@@ -88,25 +94,59 @@ func (w *producers) endTransaction(now sim.Time, i producerID) {
 		return
 	}
 	at := now
-	if w.transactions.of[i].began != sim.Never {
+	if t := &w.transactions.of[i]; t.began != sim.Never && !t.decided {
 		answered, done := w.decide(now, i)
 		if !done {
 			w.engine.Schedule(now.Add(max(p.config.RetryBackoff, markersWait)), evTransaction, w.producerNode(i), p.stint.number)
 			return
 		}
-		at = answered
+		at, p.stint.epoch = answered, t.epoch
 	}
+	p.stint.stage = ended
 	w.engine.Schedule(at, evCommitted, w.producerNode(i), p.stint.number)
 }
 
-// onCommitted lets an application go on when its transaction is committed.
+// isFenced reports whether the coordinator has aborted a producer's transaction and the application has not started a new one.
+func (w *producers) isFenced(i producerID) bool {
+	return w.producer[i].config.Transactional && w.producer[i].stint.epoch != w.transactions.of[i].epoch
+}
+
+// onFenced handles a batch that fails after the coordinator has aborted its transaction. The application ends the
+// transaction without waiting for its commit interval.
+func (w *producers) onFenced(now sim.Time, i producerID, b *batchState) {
+	b.aborted, b.timedOut = true, true
+	if s := &w.producer[i].stint; s.stage == writing {
+		w.engine.Schedule(now, evTransaction, w.producerNode(i), s.number)
+	}
+}
+
+// recoverFromAbort lets a fenced application continue with a new transaction. An exactly-once consumer reads its input again.
+// Other applications do not resend the aborted records, just as they do not resend records that expire.
+func (w *producers) recoverFromAbort(now sim.Time, i producerID) {
+	if w.worker(i) >= 0 {
+		w.abortWork(now, i)
+		return
+	}
+	s := &w.producer[i].stint
+	s.stage, s.epoch = ended, w.transactions.of[i].epoch
+	w.engine.Schedule(now, evCommitted, w.producerNode(i), s.number)
+}
+
+// initTransactions aborts what the previous process left open, and gives a new process an epoch that fences the requests
+// still in flight (TransactionCoordinator.handleInitProducerId).
+func (w *producers) initTransactions(now sim.Time, i producerID) {
+	if !w.producer[i].config.Transactional {
+		return
+	}
+	w.abortTransaction(now, i)
+	w.transactions.of[i].epoch++
+	w.producer[i].stint.epoch = w.transactions.of[i].epoch
+}
+
+// onCommitted lets an application continue when its transaction has ended.
 func (w *producers) onCommitted(now sim.Time, i producerID, number int64) {
 	p := &w.producer[i]
 	if p.down || p.stint.number != number {
-		return
-	}
-	if w.transactions.of[i].fenced {
-		w.abortWork(now, i)
 		return
 	}
 	p.stint.stage, p.stint.open, p.stint.offset = writing, false, false
@@ -131,14 +171,13 @@ func (w *producers) dropStint(i producerID) {
 	for _, r := range s.held {
 		w.noteDropped(i, recordID(r.ID), producer.OutcomeCrashed)
 	}
-	*s = stint{number: s.number + 1, held: s.held[:0]}
+	*s = stint{number: s.number + 1, epoch: s.epoch, held: s.held[:0]}
 }
 
 // abortWork is a member that cannot commit: it aborts its transaction, and begins again behind what is committed.
 func (w *producers) abortWork(now sim.Time, i producerID) {
 	p := &w.producer[i]
 	w.abortTransaction(now, i)
-	w.transactions.of[i].fenced = false
-	p.stint = stint{number: p.stint.number + 1, held: p.stint.held[:0]}
+	p.stint = stint{number: p.stint.number + 1, epoch: w.transactions.of[i].epoch, held: p.stint.held[:0]}
 	w.up.workAborted(now, w.worker(i))
 }

@@ -337,8 +337,8 @@ func (w *readers) deliver(now sim.Time, i memberID) {
 	for k := range m.polled {
 		r := &m.polled[k]
 		if at := m.workFrom.Add(r.done); at <= now {
-			w.tellRead(at, i, r)
 			if !m.exactlyOnce() {
+				w.tellRead(at, i, r)
 				w.noteProcessed(at, m.group, r)
 			} else if m.stillOwns(r) {
 				m.uncertain = append(m.uncertain, *r)

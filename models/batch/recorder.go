@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -74,12 +75,23 @@ func (r *recorder) begin(w *world) {
 	p := w.plan
 	told := *p.spec
 	told.Topics, told.Groups = p.given.Topics, p.given.Groups // retry topics are as internal ones
+	// A retry topic has the settings of the first topic of its group, and explanations name that topic.
+	source := make([]*scenarios.Topic, len(p.topics))
+	told.Producers = slices.Clone(told.Producers)
+	for i := range p.spec.Groups {
+		if g := &p.spec.Groups[i]; g.Writer == nil && writerOf(g) != nil {
+			retry := p.copiesTo(int32(i))
+			source[retry] = &told.Topics[g.Topics[0]]
+			told.Producers[slices.IndexFunc(p.spec.Producers, func(x scenarios.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
+		}
+	}
 	r.Spec, r.Replication = &told, w.number
 	r.BrokerCount, r.ControllerCount = int32(p.brokers), int32(p.servers-p.brokers)
 	for i := range p.partitions {
 		topic := &p.topics[p.partitions[i].topic]
 		entry := story.Partition{
 			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topic), Internal: topic.internal || p.partitions[i].topic >= len(p.given.Topics),
+			RetryOf: source[p.partitions[i].topic],
 		}
 		for _, id := range w.assigned[i] {
 			entry.Replicas = append(entry.Replicas, int32(id)-1)
@@ -109,6 +121,7 @@ func (r *recorder) end() {
 		r.Batches = append(r.Batches, story.Batch{
 			First: int32(b.first), Count: b.count, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
 			Appended: int32(b.appended), Found: int32(b.found), Acked: b.fate == fateAcked, Retired: b.retired, Aborted: b.aborted,
+			TimedOut: b.timedOut, Transaction: b.txn,
 		})
 		if b.fate == fateCommit {
 			continue

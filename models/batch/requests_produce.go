@@ -80,6 +80,10 @@ func (w *requests) appendPart(now sim.Time, b int, id msgID, i int32, all bool) 
 		part.code = uint8(producer.ProduceMessageTooLarge)
 		return now
 	}
+	if len(w.transactions.of) > 0 && w.isStale(batch) {
+		part.code = uint8(producer.ProduceInvalidProducerEpoch)
+		return now
+	}
 	base := rep.log.end
 	w.tellGap(now, rep, part)
 	if part.pid >= 0 && !rep.admit(part, batch.count) {
@@ -93,7 +97,7 @@ func (w *requests) appendPart(now sim.Time, b int, id msgID, i int32, all bool) 
 			part.code = uint8(producer.ProduceInvalidProducerEpoch)
 			return now
 		}
-		w.joinTransaction(now, rep, batch, base)
+		w.joinTransaction(rep, part.batch, base)
 	}
 	done := w.appendLeader(now, r, part.batch)
 	part.code = uint8(producer.ProduceOK)

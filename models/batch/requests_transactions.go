@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/reports/result/story"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -18,22 +19,34 @@ import (
 // reachable. What brokers say to each other for it are no messages of their own, which would cost as much as the records:
 // how long that takes is drawn from the same machines and links. Markers take no place in the logs.
 type transactions struct {
-	of     []transaction // by producer instance; empty where none is transactional
-	starts [][]start     // by partition: of the open ones, in the order of their offsets
+	of      []transaction       // by producer instance; empty where none is transactional
+	starts  [][]start           // by partition: of the open ones, in the order of their offsets
+	leaders []kafka.LeaderEpoch // by partition: the epoch of the leader whose log starts refers to
 }
 
-// A transaction is what a transactional producer instance has written since its last one.
+// A transaction is the coordinator's state of one transactional producer instance.
 type transaction struct {
-	pid     int64
-	began   sim.Time // when a leader took its first batch; Never: none is open
-	decided bool     // it is committed or aborted, and not all of its markers are written
+	// epoch is the only producer epoch that brokers accept. Every commit and abort increments it (KIP-890), so an
+	// epoch identifies a transaction.
+	epoch   int32
+	number  int32     // the epoch in which the open transaction began
+	began   sim.Time  // when the coordinator added its first partition; Never: none is open
+	decided bool      // it is committed or aborted, and not all of its markers are written
+	batches []batchID // appended in the open transaction
 	holds   []kafka.PartitionID
 	offsets []flatOffset // of a group that it commits with
 	commits bool         // it is decided, and its records and offsets count
 	written offsetsMark  // where the offsets are
-	fenced  bool         // its coordinator has aborted it, and the member whose work it is has not heard so
 	asked   nodeID       // coordinator that has been asked something and is silent; -1: none
 	since   sim.Time     // that it has been
+}
+
+// begin opens a transaction unless one is open. Its timeout runs from the moment the coordinator adds the first
+// partition, before anything is appended (TransactionMetadata.prepareAddPartitions).
+func (t *transaction) begin(now sim.Time) {
+	if t.began == sim.Never {
+		t.began, t.number, t.batches = now, t.epoch, t.batches[:0]
+	}
 }
 
 // An offsetsMark is where the log of __consumer_offsets has a transaction's offsets.
@@ -48,12 +61,9 @@ type start struct {
 	offset   kafka.Offset
 }
 
-// join takes a batch into its producer's transaction.
-func (t *transactions) join(now sim.Time, producer producerID, pid int64, p kafka.PartitionID, offset kafka.Offset) {
+// join holds the last stable offset of a partition at the first batch of a producer's open transaction.
+func (t *transactions) join(producer producerID, p kafka.PartitionID, offset kafka.Offset) {
 	open := &t.of[producer]
-	if open.began == sim.Never {
-		open.pid, open.began = pid, now
-	}
 	for _, s := range t.starts[p] {
 		if s.producer == producer {
 			return
@@ -74,7 +84,7 @@ func (t *transactions) has(b *batchState) bool {
 		return false
 	}
 	open := &t.of[b.producer]
-	return b.appended > 0 && b.pid == open.pid && b.again >= open.began
+	return open.began != sim.Never && b.txn == open.number
 }
 
 // leave forgets where a producer's transaction begins in a partition.
@@ -116,7 +126,8 @@ func (w *requests) resetTransactions() {
 			continue
 		}
 		if len(w.transactions.of) == 0 {
-			w.transactions = transactions{make([]transaction, len(w.producer)), make([][]start, len(w.plan.partitions))}
+			partitions := len(w.plan.partitions)
+			w.transactions = transactions{make([]transaction, len(w.producer)), make([][]start, partitions), make([]kafka.LeaderEpoch, partitions)}
 			for k := range w.transactions.of {
 				w.transactions.of[k].began, w.transactions.of[k].asked = sim.Never, -1
 			}
@@ -209,7 +220,7 @@ func (w *requests) replication(lead *replica) time.Duration {
 func (w *requests) enrol(now sim.Time, id msgID) bool {
 	m := &w.messages[id]
 	i := w.producerOf(m.from)
-	if !w.producer[i].config.Transactional || m.enrolled || w.enrolled(i, m) {
+	if !w.producer[i].config.Transactional || m.enrolled || w.enrolled(i, m) || w.isStale(&w.batches[m.parts[0].batch]) {
 		return false
 	}
 	lead, standing := w.coordinator(now, i)
@@ -228,6 +239,7 @@ func (w *requests) enrol(now sim.Time, id msgID) bool {
 		}
 	default:
 		m.enrolled = true
+		w.transactions.of[i].begin(now)
 		wait = w.exchange(now, m.to, lead.broker) + w.replication(lead)
 	}
 	w.engine.Schedule(now.Add(wait), evProcess, m.to, int64(id))
@@ -251,15 +263,29 @@ func (w *requests) enrolled(i producerID, m *message) bool {
 	return true
 }
 
-// joinTransaction is a leader taking a transactional producer's batch at an offset.
-func (w *requests) joinTransaction(now sim.Time, rep *replica, b *batchState, offset kafka.Offset) {
-	if w.producer[b.producer].config.Transactional && rep.epoch >= w.control.image[rep.partition].LeaderEpoch {
-		w.transactions.join(now, b.producer, b.pid, rep.partition, offset)
+// joinTransaction records that a leader appends a batch at an offset. A leader that has already been replaced appends to
+// a log that no longer determines the last stable offset.
+func (w *requests) joinTransaction(rep *replica, id batchID, offset kafka.Offset) {
+	b, t := &w.batches[id], &w.transactions
+	if !w.producer[b.producer].config.Transactional {
+		return
+	}
+	if !t.has(b) {
+		w.violate("%s: a transactional batch is appended outside its transaction", w.partitionName(rep.partition))
+	}
+	t.of[b.producer].batches = append(t.of[b.producer].batches, id)
+	if rep.epoch >= t.leaders[rep.partition] {
+		t.join(b.producer, rep.partition, offset)
 	}
 }
 
-// late says whether a transactional producer has given a batch up: the end of its transaction has raised its epoch, and
-// what comes later is refused (KIP-890).
+// isStale reports whether the transaction in which a batch was sent has ended. Brokers reject such a batch with
+// INVALID_PRODUCER_EPOCH (ProducerAppendInfo.checkProducerEpoch).
+func (w *requests) isStale(b *batchState) bool {
+	return w.producer[b.producer].config.Transactional && b.txn != w.transactions.of[b.producer].epoch
+}
+
+// late reports whether a transactional producer has given up on a batch, which brokers then no longer append.
 func (w *requests) late(b *batchState) bool {
 	return w.producer[b.producer].config.Transactional && b.fate == fateFailed
 }
@@ -280,6 +306,7 @@ func (w *requests) decide(now sim.Time, i producerID) (answered sim.Time, done b
 func (w *requests) mark(now, from sim.Time, i producerID, commits bool) {
 	t := &w.transactions.of[i]
 	t.decided, t.commits = true, commits
+	t.epoch++
 	longest := time.Duration(0)
 	if coordinator, known := w.highWatermark(w.plan.producers[i].log); known {
 		for _, p := range t.holds {
@@ -322,30 +349,38 @@ func (w *requests) onMarkers(now sim.Time, i producerID) {
 // transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
 func (w *requests) onTransactionCheck(now sim.Time, i producerID) {
 	w.engine.Schedule(now.Add(w.plan.cluster.Config.TransactionCheckInterval), evAbortCheck, sim.Entity(i), 0)
-	if began := w.transactions.of[i].began; began == sim.Never || began.Add(w.producer[i].config.TransactionTimeout) >= now {
+	if t := &w.transactions.of[i]; t.began == sim.Never || t.decided || t.began.Add(w.producer[i].config.TransactionTimeout) >= now {
 		return
 	}
 	if _, standing := w.coordinator(now, i); standing == coordinates {
+		w.warnOfSlowPoll(i)
+		if r := w.recorder; r != nil {
+			r.Timeouts = append(r.Timeouts, story.TransactionTimeout{At: sinceStart(now), Producer: int32(i), Epoch: w.transactions.of[i].number})
+		}
 		w.abortTransaction(now, i)
 	}
 }
 
-// abortTransaction ends a transaction that was not committed. If its producer is dead, or
-// writes what a member has read, nobody reads its records who reads what is committed.
-// Another living one is fenced, and its application sends them again: they stay where they are.
-func (w *requests) abortTransaction(now sim.Time, i producerID) {
-	t := &w.transactions
-	if len(t.of) == 0 || t.of[i].began == sim.Never || t.of[i].decided {
+// warnOfSlowPoll warns if a transaction times out because its consumer, which commits between polls, is still processing.
+func (w *requests) warnOfSlowPoll(i producerID) {
+	member := w.worker(i)
+	if member < 0 {
 		return
 	}
-	work := w.worker(i) >= 0
-	t.of[i].fenced = work && !w.producer[i].down
-	if work || w.producer[i].down {
-		for id := range w.batches {
-			if b := &w.batches[id]; b.producer == i && t.has(b) {
-				b.aborted = true
-			}
-		}
+	if m := &w.consumers.members[member]; m.due && m.processing && !w.processes[m.node].paused {
+		w.warn("group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
+			"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms")
+	}
+}
+
+// abortTransaction aborts a producer's open transaction, whose records read_committed consumers then skip. A producer that
+// is still running is fenced, and finds out with its next request.
+func (w *requests) abortTransaction(now sim.Time, i producerID) {
+	if !w.transactions.open(i) || w.transactions.of[i].decided {
+		return
+	}
+	for _, id := range w.transactions.of[i].batches {
+		w.batches[id].aborted, w.batches[id].timedOut = true, !w.producer[i].down
 	}
 	w.mark(now, now, i, false)
 }

@@ -60,6 +60,7 @@ func (w *workers) workCommitted(now sim.Time, i memberID) {
 func (w *workers) countWork(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
 	for k := range m.certain {
+		w.tellRead(now, i, &m.uncertain[k])
 		w.noteProcessed(now, m.group, &m.uncertain[k])
 	}
 	m.uncertain, m.certain = slices.Delete(m.uncertain, 0, m.certain), 0
@@ -68,7 +69,7 @@ func (w *workers) countWork(now sim.Time, i memberID) {
 // dropWork is the death of a member: only what its coordinator has decided to commit counts.
 func (w *workers) dropWork(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
-	if m.exactlyOnce() && w.producer[m.writer].stint.stage == ending && w.transactions.of[m.writer].decided && w.transactions.of[m.writer].commits {
+	if m.exactlyOnce() && w.producer[m.writer].stint.stage == ended {
 		w.countWork(now, i)
 	}
 	m.uncertain, m.certain, m.due, m.spoiled = m.uncertain[:0], 0, false, false
@@ -79,6 +80,10 @@ func (w *workers) workAborted(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
 	m.spoiled, m.due, m.certain = false, false, 0
 	m.uncertain, m.copies = m.uncertain[:0], m.copies[:0]
+	if m.processing && m.committing == 0 { // franz-go revokes during a poll: the application drops that poll and starts the next
+		w.tickets++
+		m.committing = w.tickets
+	}
 	w.startOver(now, i)
 	w.resumeWork(now, i)
 }

@@ -77,6 +77,8 @@ type batchState struct {
 	found     uint8    // times that it stands in the final log
 	retired   bool     // removed by retention
 	aborted   bool     // its transaction was
+	timedOut  bool     // its transaction was aborted while the producer was still running
+	txn       int32    // the producer epoch of the transaction in which it was sent
 	at        sim.Time // of its first append
 	again     sim.Time // of its latest append
 	sequence  int32

@@ -18,6 +18,8 @@ type original struct {
 	record recordID
 	group  int32
 	open   bool // it was copied to be tried again, and the group has not processed it in its own place
+
+	timedOut bool // the copy's transaction timed out
 }
 
 // note remembers a copy's original. Records that nobody has noted are no copies.
@@ -56,6 +58,7 @@ type passage struct {
 	through uint32
 	retried uint32 // groups that have only copied it to try it again
 	end     story.End
+	lost    recordID // the copy, or copy of a copy, that ended in that way; 0: none did
 }
 
 // followCopies lets a record that groups copy end as its copies did. What has not arrived in their topic is still to be
@@ -84,6 +87,9 @@ func (w *world) followCopies(counts []fateCount) {
 				c.ends[was]--
 				c.ends[is]++
 				w.tellEnd(r, is)
+				if w.recorder != nil {
+					w.recorder.Records[r].LostCopy = int32(passages[r].lost)
+				}
 			}
 		}
 	}
@@ -100,14 +106,23 @@ func (w *world) passages(copiers []uint32) []passage {
 		if from.open {
 			p.retried |= 1 << w.plan.groups[from.group].bit
 		}
+		lost := recordID(id)
+		if w.originals.ends[id] == story.Delivered {
+			lost = all[id].lost
+		}
 		switch end := all[id].last(w.originals.ends[id], copiers[w.plan.copiesTo(from.group)]); end { //nolint:exhaustive // the others are read again
 		case story.Delivered:
 			p.through |= 1 << w.plan.groups[from.group].bit
 		case story.LostAcked, story.LostUnconfirmed, story.LostRetention, story.LostSkipped:
-			p.end = end
+			p.end, p.lost = end, lost
+		case story.LostExpired:
+			// Only an exactly-once group reads the input of an aborted transaction again.
+			if all[id].end == end || from.timedOut && w.plan.spec.Groups[from.group].Delivery != scenarios.ExactlyOnce {
+				p.end, p.lost = end, lost
+			}
 		case story.LostClientCrash:
 			if w.plan.spec.Groups[from.group].Delivery == scenarios.AtMostOnce { // nobody reads it again
-				p.end = story.LostSkipped
+				p.end, p.lost = story.LostSkipped, 0
 			}
 		}
 	}

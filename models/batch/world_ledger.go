@@ -19,6 +19,19 @@ func (w *world) end(c *fateCount, r recordID, end story.End) {
 	w.tellEnd(r, end)
 }
 
+// endAborted settles a record of an aborted transaction: either its producer died, or the transaction timed out and the
+// application got an error.
+func (w *world) endAborted(c *fateCount, r recordID, b *batchState) {
+	if !b.timedOut {
+		w.end(c, r, story.LostClientCrash)
+		return
+	}
+	w.end(c, r, story.LostExpired)
+	if int(r) < len(w.originals.of) {
+		w.originals.of[r].timedOut = true
+	}
+}
+
 // finalLog is the log that counts at the end of a run: the registered leader's.
 // While there is none, or its process does not serve, nothing is decided: then it is
 // the most recent, the longest of those that end in the newest leader epoch. It has
@@ -102,7 +115,7 @@ func (w *world) settleLog(counts []fateCount, p kafka.PartitionID) {
 			missing := mask &^ w.records[r].done
 			switch {
 			case b.aborted && (missing != 0 || mask == 0):
-				w.end(c, r, story.LostClientCrash)
+				w.endAborted(c, r, b)
 			case missing == 0:
 				w.end(c, r, story.Delivered)
 			case w.passedBy(p, e.base+k, missing, passed):
@@ -112,7 +125,7 @@ func (w *world) settleLog(counts []fateCount, p kafka.PartitionID) {
 			}
 			k++
 		}
-		if b.fate == fateFailed {
+		if b.fate == fateFailed && !b.aborted {
 			c.phantom += int64(b.count)
 		}
 	}
@@ -183,7 +196,7 @@ func (w *world) settleBatch(c *fateCount, b *batchState) {
 		case mask != 0 && w.records[r].done&mask == mask, b.retired && mask == 0:
 			w.end(c, r, story.Delivered)
 		case b.aborted:
-			w.end(c, r, story.LostClientCrash)
+			w.endAborted(c, r, b)
 		case b.retired:
 			w.end(c, r, story.LostRetention)
 		case b.fate == fateOpen:

@@ -352,7 +352,7 @@ func (m *partitionMeter) countMade(w *world, view *PartitionView, b *batchState)
 func (m *partitionMeter) countLosses(w *world, view *PartitionView, b *batchState) {
 	if b.found > 0 {
 		view.Duplicated += int64(b.found-1) * int64(b.count)
-		if b.fate == fateFailed {
+		if b.fate == fateFailed && !b.aborted {
 			view.Phantom += int64(b.count)
 		}
 		return

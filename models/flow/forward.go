@@ -50,7 +50,8 @@ func (p *plan) addCopies() {
 				if p.streams[i].topic != t {
 					continue
 				}
-				s := p.newStream(p.streams[i].producer, *to, p.streams[i].part, p.streams[i].curve)
+				read := 1 - p.streams[i].skippedBy(p.spec, &p.spec.Groups[g])
+				s := p.newStream(p.streams[i].producer, *to, read*p.streams[i].part, p.streams[i].curve)
 				s.writer, s.router, s.home, s.config = nobody, g, i, &p.spec.Groups[g].Writer.Config
 				s.size = compressedSize(&p.spec.Producers[s.producer], s.config)
 				s.follow(&p.streams[i])
@@ -133,7 +134,7 @@ func (d *day) passOn(group int) {
 		}
 		for k := range g.streams {
 			if g.streams[k].stream == &d.streams[s.home] {
-				s.curve, s.part = g.trail.curve(k, &d.streams[s.home]), 1
+				s.curve, s.part = g.trail.curve(k, g.streams[k]), 1
 				s.follow(&stream{})
 			}
 		}
@@ -142,7 +143,7 @@ func (d *day) passOn(group int) {
 
 // curve is the rate at which a stream comes out of the group: what came to it less what it
 // holds back, between two marks at an even rate.
-func (t *trail) curve(k int, in *stream) *workload.Curve {
+func (t *trail) curve(k int, in reading) *workload.Curve {
 	c := scenarios.Curve{Shape: scenarios.StepRate, Weekend: 1}
 	at, passed, held := sim.Time(0), 0.0, 0.0
 	until := func(next sim.Time) {

@@ -62,7 +62,8 @@ type readers struct {
 // A reading is a stream that a group reads.
 type reading struct {
 	*stream
-	topic int // its place among the group's topics
+	topic   int     // its place among the group's topics
+	skipped float64 // the share of its records that are in aborted transactions, which the group skips
 }
 
 // A readPart is a partition as its group sees it.
@@ -114,7 +115,7 @@ func newReaders(spec *scenarios.Spec, group int, streams []stream, link time.Dur
 		}
 		for i := range streams {
 			if streams[i].topic == t {
-				g.streams = append(g.streams, reading{stream: &streams[i], topic: k})
+				g.streams = append(g.streams, reading{stream: &streams[i], topic: k, skipped: streams[i].skippedBy(spec, config)})
 			}
 		}
 		topics = append(topics, groups.TopicPartitions(spec.Topics[t].Partitions))

@@ -82,7 +82,7 @@ func (g *readers) bytes(topic int, from, to sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.topic == topic {
-			sum += s.records(from, to) * float64(s.size) / float64(s.partitions)
+			sum += s.stream.records(from, to) * float64(s.size) / float64(s.partitions)
 		}
 	}
 	return sum

@@ -31,6 +31,8 @@ func (d *day) producer(i int, read *readEnd) tally.Producer {
 		r.LostAcked, bound = min(r.LostAcked, r.Acked), min(bound, r.Acked)
 	}
 	left := r.Acked - r.LostAcked
+	aborted := whole(d.lostToAborts(i) * float64(left))
+	r.LostExpired, left = r.LostExpired+aborted, left-aborted
 	for _, x := range []struct {
 		to     *int64
 		amount float64

@@ -35,7 +35,7 @@ func clientsOf(spec *scenarios.Spec) []clients {
 		for _, i := range writers {
 			p := spec.Producers[i]
 			if w := copiers[t]; w != nil && !slices.Contains(p.Writes(), t) {
-				p.Client, p.Config, p.Instances = w.Client, w.Config, w.Instances
+				p.Client, p.Config, p.Instances, p.CommitEvery = w.Client, w.Config, w.Instances, w.CommitEvery
 			}
 			p.Rate = scenarios.Curve{Shape: scenarios.ConstantRate, Peak: highest(&p.Rate) / unit.Rate(len(p.Writes())), Weekend: 1}
 			topics[t].write(p)

@@ -90,10 +90,11 @@ func (m *Market) restSlice(topic, group int, rate unit.Rate, busy int) (slice *s
 	t.Name, t.Cluster, t.Settings, t.Assignment, t.Partitions = "topic", 0, nil, nil, each*members
 	o := order{topic: topic, busy: busy, volumes: true}
 	all := rate * unit.Rate(share*float64(members))
-	runs := restRecords / (float64(all) * (settling + restTime).Seconds())
+	lasts := max(restTime, m.longestTransaction(topic, &g))
+	runs := restRecords / (float64(all) * (settling + lasts).Seconds())
 	times = max(1, 1/runs)
 	spec := &scenarios.Spec{
-		Name: "rest", Source: "slice", Warmup: settling, Duration: settling + restTime, Drain: time.Minute, Replications: min(max(1, int(runs)), restRuns),
+		Name: "rest", Source: "slice", Warmup: settling, Duration: settling + lasts, Drain: time.Minute, Replications: min(max(1, int(runs)), restRuns),
 		Seed:      rng.Derive(m.spec.Seed, o.breaks()),
 		Clusters:  []scenarios.Cluster{m.sliceCluster(m.spec.Topics[topic].Cluster, brokers, busy)},
 		Topics:    []scenarios.Topic{t},
@@ -109,6 +110,18 @@ func (m *Market) restSlice(topic, group int, rate unit.Rate, busy int) (slice *s
 	g.Config.Quota = scenarios.Quota{}
 	spec.Groups, spec.Services = []scenarios.Group{g}, m.servicesOf(&g)
 	return spec, times
+}
+
+// longestTransaction is how long an open transaction can hold back a group that reads a topic.
+func (m *Market) longestTransaction(topic int, g *scenarios.Group) (longest time.Duration) {
+	if !g.Config.ReadCommitted {
+		return 0
+	}
+	check := m.spec.Clusters[m.spec.Topics[topic].Cluster].Config.TransactionCheckInterval
+	for _, p := range m.topics[topic].producers {
+		longest = max(longest, min(p.CommitEvery, p.Config.TransactionTimeout+check))
+	}
+	return longest
 }
 
 // restMembers are twice as many where a slice of so few has no whole number of clients, and those

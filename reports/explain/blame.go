@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"math/bits"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/result/story"
@@ -54,12 +55,26 @@ func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Dura
 	default:
 		class = t.blameStoppedLeader(producer)
 	}
+	t.keepCauses(p, from, to)
 	if w.controller > 0 && class != "load" && class != "slow" {
 		t.rule("While no controller is active (here for "+span(w.controller)+" of that time) nobody is fenced, elected, unfenced or taken out of an ISR.",
 			"raft/.../KafkaRaftClient.java; metadata/.../controller/QuorumController.java")
 		t.usual(nil, moreControllers)
 	}
 	return class
+}
+
+// keepCauses marks the first fault of each kind that affects a partition between two times, so that a long explanation
+// still shows it.
+func (t *teller) keepCauses(p int32, from, to time.Duration) {
+	var kinds []scenarios.FaultKind
+	for i := range t.Faults {
+		f := &t.Faults[i]
+		kind := t.Spec.Faults[f.Index].Kind
+		if f.Begin && f.At <= to && !t.healed(i, from) && !slices.Contains(kinds, kind) && (t.tellsFault(p, f) || f.Node != story.Nobody && t.concerns(p, f.Node)) {
+			kinds, t.causes = append(kinds, kind), append(t.causes, f.At)
+		}
+	}
 }
 
 // A weight is what was the matter with a partition, and for how long.
@@ -141,8 +156,8 @@ func (t *teller) slowed(p int32, from, to time.Duration) bool {
 // minISR is the effective min ISR of a partition.
 func (t *teller) minISR(p int32) int {
 	replicas := len(t.Partitions[p].Replicas)
-	if topic := t.Partitions[p].Topic; int(topic) < len(t.Spec.Topics) {
-		return scenarios.EffectiveMinISR(t.Spec.Topics[topic].Config.MinInsyncReplicas, replicas)
+	if topic := t.topicOf(p); topic != nil {
+		return scenarios.EffectiveMinISR(topic.Config.MinInsyncReplicas, replicas)
 	}
 	return scenarios.EffectiveMinISR(t.config().OffsetsMinInsyncReplicas, replicas)
 }

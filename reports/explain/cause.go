@@ -153,6 +153,8 @@ func why(class string) string {
 		return "the broker refused the batch for good"
 	case "no process", "unsent", "unanswered", "waiting for room":
 		return "the producer died with the records in its memory"
+	case classTimedOut:
+		return "the transaction was still open after transaction.timeout.ms, so the coordinator aborted it"
 	case "left open":
 		return "the producer died within a transaction, which was then aborted"
 	case "retention":

@@ -49,12 +49,12 @@ func (t *teller) brokerSetting(name string, value any) scenarios.Override {
 	return inCluster(&t.Spec.Clusters[0], "config."+name, value)
 }
 
-// topicOf is the topic of a partition; nil for an internal one.
+// topicOf is the topic whose settings apply to a partition; nil for an internal one.
 func (t *teller) topicOf(p int32) *scenarios.Topic {
 	if topic := t.Partitions[p].Topic; int(topic) < len(t.Spec.Topics) {
 		return &t.Spec.Topics[topic]
 	}
-	return nil
+	return t.Partitions[p].RetryOf
 }
 
 // topicSetting is a setting of a topic, by Kafka's name.

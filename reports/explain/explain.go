@@ -107,7 +107,8 @@ func Tell(s *story.Story, metric string) (Telling, bool) {
 // A teller is the telling of one story.
 type teller struct {
 	*story.Story
-	told Telling
+	told   Telling
+	causes []time.Duration // when the faults began that are blamed; steps at these times are never left out
 }
 
 // step adds what happened to what is told of.
@@ -143,7 +144,7 @@ func (t *teller) order() {
 		return
 	}
 	kept := make([]Step, 0, len(steps))
-	seen, left := 0, others-mostAround
+	seen, left, gap := 0, others-mostAround, -1
 	for _, s := range steps {
 		if s.own {
 			kept = append(kept, s)
@@ -153,9 +154,14 @@ func (t *teller) order() {
 		switch {
 		case seen <= mostAround/2 || seen > others-mostAround/2:
 			kept = append(kept, s)
-		case seen == mostAround/2+1:
-			kept = append(kept, Step{At: s.At, Words: fmt.Sprintf("… and %d more changes in the cluster, which are left out here", left)})
+		case slices.Contains(t.causes, s.At):
+			kept, left = append(kept, s), left-1
+		case gap < 0:
+			gap, kept = len(kept), append(kept, Step{At: s.At})
 		}
+	}
+	if gap >= 0 {
+		kept[gap].Words = fmt.Sprintf("… and %d more changes in the cluster, which are left out here", left)
 	}
 	t.told.Steps = kept
 }

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -27,12 +28,12 @@ func (t *teller) missing(id int32) (group int32, found bool) {
 			done[t.Members[t.Reads[i].Member].Group] = true
 		}
 	}
-	topic := int(t.Partitions[t.Batches[t.Records[id].Batch].Partition].Topic)
+	partition := &t.Partitions[t.Batches[t.Records[id].Batch].Partition]
 	for g := range t.Spec.Groups {
-		for _, reads := range t.Spec.Groups[g].Topics {
-			if reads == topic && !done[int32(g)] {
-				return int32(g), true
-			}
+		spec := &t.Spec.Groups[g]
+		retries := partition.RetryOf != nil && spec.Name == t.producerOf(id).Name // a group reads the retry topic that it writes
+		if retries || slices.Contains(spec.Topics, int(partition.Topic)) && !done[int32(g)] {
+			return int32(g), true
 		}
 	}
 	return 0, false
@@ -149,7 +150,7 @@ func (t *teller) lostToRetention(id int32) {
 		}
 	}
 	at := end.At
-	topic := &t.Spec.Topics[t.Partitions[p].Topic]
+	topic := t.topicOf(p)
 	limitWords := retentionWords(&topic.Config)
 	if gone != nil {
 		at = gone.at

@@ -179,8 +179,8 @@ func (p *Producer) completeKgo(now sim.Time, broker kafka.BrokerID, id BatchID, 
 	retry := r.Error.Retriable() && (int64(b.attempts) <= p.config.Retries || b.flags&batchUnsure != 0)
 	if r.Error == ProduceOutOfOrderSequence || r.Error == ProduceUnknownProducer || r.Error == ProduceInvalidProducerEpoch {
 		// Data was lost; OnDataLoss is told and a new epoch begins everywhere, once
-		// for all batches of the old one (failProducerID).
-		retry = true
+		// for all batches of the old one (failProducerID). A fenced transactional producer fails the batch.
+		retry = !p.config.Transactional || r.Error != ProduceInvalidProducerEpoch
 		if b.Epoch == p.sequences.epoch {
 			p.sequences.epoch++
 			for i := range p.acc.partitions {

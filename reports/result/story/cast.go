@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // A Cast is who takes part, and how it is numbered. Nodes are numbered brokers first
@@ -24,6 +26,8 @@ type Partition struct {
 	Internal bool
 	Replicas []int32 // brokers (from 0) in the order of the assignment
 	Start    State   // before anything happened
+
+	RetryOf *scenarios.Topic // for a partition of a retry topic, the topic whose settings it has; else nil
 }
 
 // A Producer is one instance of a producer.

@@ -57,6 +57,14 @@ type Story struct {
 	Controllers []Controller
 	Groups      []GroupState
 	Jams        []Jam
+	Timeouts    []TransactionTimeout
+}
+
+// A TransactionTimeout is a coordinator aborting a transaction that exceeded transaction.timeout.ms.
+type TransactionTimeout struct {
+	At       time.Duration
+	Producer int32 // instance
+	Epoch    int32 // the producer epoch of the transaction
 }
 
 // A Throttle is an answer that tells a client to send nothing to its broker for a while.
@@ -80,6 +88,7 @@ type Record struct {
 	Producer int32 // instance
 	Batch    int32 // Nobody: it was in none
 	Index    int32 // in its batch
+	LostCopy int32 // the record that a group wrote in its place, and whose loss is its End; 0: none
 	End      End
 }
 
@@ -139,9 +148,11 @@ type Batch struct {
 	Partition    int32
 	Appended     int32 // times that a leader appended it
 	Found        int32 // times that it stands in the log that counts at the end
+	Transaction  int32 // the producer epoch of its transaction
 	Acked        bool  // reported a success
 	Retired      bool  // deleted by retention
 	Aborted      bool  // its transaction was
+	TimedOut     bool  // its transaction was aborted while the producer was still running
 }
 
 // A Stall is the longest time in which a partition acknowledged nothing although a

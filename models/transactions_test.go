@@ -1,0 +1,71 @@
+package models_test
+
+import (
+	"fmt"
+	"math"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// TestTransactionTimeoutInBothModels compares the share of records that aborts take, and the lag that open
+// transactions cause, between the batch model and the flow model.
+func TestTransactionTimeoutInBothModels(t *testing.T) {
+	effort.Slow(t)
+	const source = `scenario: timeouts
+duration: 40 min
+drain: 3 min
+replications: 1
+cluster: {brokers: 3}
+topics: [{name: in, partitions: 1, replication_factor: 3}, {name: out, partitions: 1, replication_factor: 3}]
+producers: [{name: job, topic: in, rate: 10/s, record_size: 100 B%s}, {name: relay%s}]
+consumers:
+  - {group: relay, topics: [in], members: 1, processing: {time: 1 ms}, forward: out, config: {isolation.level: %s}}
+  - {group: ledger, topics: [out], members: 1, processing: {time: 1 ms}, config: {isolation.level: read_committed}}
+`
+	every := func(seconds int) string { return fmt.Sprintf(", transactions: {every: %d s}", seconds) }
+	for _, x := range []struct {
+		name, job, relay, isolation string
+		lost                        float64
+	}{
+		{"in time", every(50), "", "read_committed", 0},
+		{"all time out", every(90), "", "read_committed", 1},
+		// After an abort the checks come at 60 and 70 s: one transaction commits at 68 s, and the next is aborted at 62 s.
+		{"every other one times out", every(68), "", "read_committed", 62.0 / 130},
+		{"read_uncommitted", every(90), "", "read_uncommitted", 0},
+		{"those of a forwarding group time out", "", every(90), "read_committed", 1},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			t.Parallel()
+			spec, problems := scenarios.Parse("timeouts.yaml", fmt.Appendf(nil, source, x.job, x.relay, x.isolation), nil)
+			if len(problems) > 0 {
+				t.Fatal(problems)
+			}
+			var lags []float64
+			for _, plane := range []string{"batch", "flow"} {
+				set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: plane})
+				if err != nil {
+					t.Fatal(err)
+				}
+				value := func(name, column string) float64 {
+					m, found := set.Metric(name)
+					if !found {
+						t.Fatalf("%s: no metric %s", plane, name)
+					}
+					return m.Column(column)[0]
+				}
+				// The first and the last of about 36 transactions may each go either way.
+				if lost := value("records.lost.expired", "value") / value("records.generated", "value"); math.Abs(lost-x.lost) > 2.0/36 {
+					t.Errorf("%s: %.3f of the records are lost, want %.3f", plane, lost, x.lost)
+				}
+				lags = append(lags, value("lag.time", "max"))
+			}
+			// An abort comes 60 to 70 s after the transaction began, depending on the phase of the checks.
+			if math.Abs(lags[0]-lags[1]) > 0.15*lags[0] && x.isolation == "read_committed" {
+				t.Errorf("lag.time peaks at %.3g in the batch model and at %.3g in the flow model", lags[0], lags[1])
+			}
+		})
+	}
+}
