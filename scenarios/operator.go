@@ -16,7 +16,7 @@ func (s *Spec) Operated(f *Fault) bool {
 }
 
 type fileOperator struct {
-	inSync       value[bool]
+	strimzi      value[bool]
 	paused       value[filePause]
 	replaceAfter value[time.Duration]
 	throttle     value[unit.ByteRate]
@@ -26,18 +26,21 @@ type fileOperator struct {
 
 type filePause struct{ pause value[time.Duration] }
 
+const restartDoc = "when a rolling_restart stops the next broker: in_sync, once nothing is under-replicated; strimzi, as soon as " +
+	"its partitions keep min.insync.replicas without it; or {pause: 30 s} after the last one's return; in_sync"
+
 func operatorShape(f *fileOperator) shape {
 	return shape{"an operator", []field{
-		{"restart", "when a rolling_restart stops the next broker: in_sync, once nothing is under-replicated, or {pause: 30 s} after the last one's return; in_sync", false, eitherForm{
-			scalar: wordForm(&f.inSync, word[bool]{"in_sync", true}),
+		{"restart", restartDoc, false, eitherForm{
+			scalar: wordForm(&f.strimzi, word[bool]{"in_sync", false}, word[bool]{"strimzi", true}),
 			object: mapForm(&f.paused, func(p *filePause) shape {
 				return shape{"a restart", []field{{"pause", "from the return of one broker to the stop of the next one, as in 30 s", true, durationForm(&p.pause, 0)}}}
 			}),
 		}.form()},
 		{"replace_after", "for how long a broker may be gone before an empty machine takes its place, as in 10 min; never", false, durationForm(&f.replaceAfter, time.Second)},
 		{"throttle", "of what that one copies, as in 50 MB/s; none", false, throughputForm(&f.throttle)},
-		{"leaders_back", "whether it moves leaders back to brokers that are in sync again; true", false, flagForm(&f.leadersBack)},
-		{"max_broken", "with more brokers gone it restarts and replaces none; one less than the highest replication factor", false, wholeForm(&f.mostBroken, 1, maxBrokers)},
+		{"leaders_back", "whether it moves leaders back to brokers that are in sync again; true, but false with restart: strimzi", false, flagForm(&f.leadersBack)},
+		{"max_broken", "with more brokers gone it restarts and replaces none; one less than the highest replication factor, but no limit with restart: strimzi unless it replaces brokers", false, wholeForm(&f.mostBroken, 1, maxBrokers)},
 	}}
 }
 
@@ -57,9 +60,14 @@ func (s *resolver) operators() {
 		if f.throttle.given() && !f.replaceAfter.given() {
 			s.problem(f.throttle.node.at, "throttle is for the brokers that an operator replaces; add replace_after: 10 min, say, or remove it")
 		}
+		strimzi, mostBroken := f.strimzi.is, copies-1
+		if strimzi && !f.replaceAfter.given() {
+			mostBroken = maxBrokers // Strimzi looks only at the partitions of the broker that it restarts
+		}
 		s.spec.Clusters[i].Operator = &operator.Config{
-			InSync: !f.paused.known, Pause: f.paused.is.pause.is, ReplaceAfter: f.replaceAfter.or(Forever), Throttle: f.throttle.or(Unthrottled),
-			LeadersBack: f.leadersBack.or(true), MostBroken: f.mostBroken.or(copies - 1),
+			InSync: !f.paused.known && !strimzi, Strimzi: strimzi, Pause: f.paused.is.pause.is,
+			ReplaceAfter: f.replaceAfter.or(Forever), Throttle: f.throttle.or(Unthrottled),
+			LeadersBack: f.leadersBack.or(!strimzi), MostBroken: f.mostBroken.or(mostBroken),
 		}
 	}
 }

@@ -110,5 +110,51 @@ func (e *Executor) sight(ctx context.Context) (*operator.Sight, error) {
 			s.UnderReplicated++
 		}
 	}
+	if e.spec.Clusters[0].Operator.Strimzi {
+		e.addStrimziChecks(ctx, s, partitions)
+	}
 	return s, err
+}
+
+// addStrimziChecks adds the state that Strimzi checks before it restarts a broker.
+func (e *Executor) addStrimziChecks(ctx context.Context, s *operator.Sight, partitions []Partition) {
+	s.Blocked = make([]bool, len(s.Brokers))
+	for _, p := range partitions {
+		minISR := e.minISR(p, time.Since(e.zero))
+		for _, broker := range p.Replicas {
+			if operator.BlocksRestart(len(p.Replicas), len(p.ISR), minISR, slices.Contains(p.ISR, broker)) {
+				s.Blocked[broker-1] = true
+			}
+		}
+	}
+	if c := &e.spec.Clusters[0]; c.Controllers == 0 {
+		for _, node := range c.VotingBrokers() {
+			s.Voters = append(s.Voters, node+1)
+		}
+		s.ActiveController, _ = e.site.ActiveController(ctx) // 0 after an error, which delays the restart as it does in Strimzi
+	}
+}
+
+// minISR is the min.insync.replicas of a partition's topic at a time of the run.
+func (e *Executor) minISR(p Partition, now time.Duration) int {
+	switch cluster := &e.spec.Clusters[0].Config; {
+	case p.Name == "__transaction_state":
+		return cluster.TransactionsMinISR
+	case p.Topic >= len(e.spec.Topics):
+		return cluster.OffsetsMinInsyncReplicas // the cluster's default for topics
+	}
+	minISR, since := e.spec.Topics[p.Topic].Config.MinInsyncReplicas, time.Duration(0)
+	for i := range e.spec.Faults {
+		f := &e.spec.Faults[i]
+		if f.Kind != scenarios.ConfigChange || f.Topic != p.Topic || f.At < since || f.At > now {
+			continue
+		}
+		for _, c := range f.Change {
+			var config scenarios.TopicConfig
+			if c.Name == "min.insync.replicas" && scenarios.ApplyTopicSetting(&config, c.Name, c.Value) == nil {
+				minISR, since = config.MinInsyncReplicas, f.At
+			}
+		}
+	}
+	return minISR
 }

@@ -84,5 +84,28 @@ func (w *breakage) sight() *operator.Sight {
 			s.UnderReplicated++
 		}
 	}
+	if w.plan.cluster.Operator.Strimzi {
+		w.addStrimziChecks(s)
+	}
 	return s
+}
+
+// addStrimziChecks adds the state that Strimzi checks before it restarts a broker.
+func (w *breakage) addStrimziChecks(s *operator.Sight) {
+	s.Blocked = make([]bool, len(w.brokers))
+	for p := range w.control.image {
+		state, minISR := &w.control.image[p], w.control.minISR[w.plan.partitions[p].topic]
+		replicas := len(w.assigned[p]) - state.Absent.Len()
+		for i, broker := range w.assigned[p] {
+			if r := kafka.ReplicaIndex(i); !state.Absent.Has(r) && operator.BlocksRestart(replicas, state.ISR.Len(), minISR, state.ISR.Has(r)) {
+				s.Blocked[broker-1] = true
+			}
+		}
+	}
+	if w.plan.combined {
+		for _, node := range w.plan.voters {
+			s.Voters = append(s.Voters, node+1)
+		}
+		s.ActiveController = max(0, int(w.control.active)+1)
+	}
 }

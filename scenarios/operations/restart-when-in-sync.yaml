@@ -1,6 +1,6 @@
 # Question: What does operating a cluster cost?
 #
-# The same as restart-after-a-pause, by an operator that waits as Strimzi's does.
+# The same as restart-after-a-pause, by an operator that waits until all replicas are in sync.
 #
 # What happens: it stops a broker when no partition is under-replicated, and moves leaders back
 # in between. Each takes 25 s away and about as long to catch up.
@@ -8,6 +8,7 @@
 # Look at: restart.time; under_min_isr.time; the operator's log with --full.
 #
 # Try: --set faults.0.duration=5s
+#      --set cluster.operator.restart=strimzi   (Strimzi waits only for min.insync.replicas)
 scenario: restart-when-in-sync
 description: A rolling restart that waits for in-sync replicas. It takes longer, and writes go on.
 duration: 4 min

@@ -5,6 +5,7 @@ package operator
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,6 +21,7 @@ const electsEvery = 5 * time.Second
 // Config is an operator as a scenario has it.
 type Config struct {
 	InSync       bool          // it stops a broker only while all serve and no partition is under-replicated
+	Strimzi      bool          `json:",omitempty"` // it restarts brokers by Strimzi's rules, which protect only min.insync.replicas
 	Pause        time.Duration // between one broker's return and the next one's stop, at least
 	ReplaceAfter time.Duration // a broker that is gone for so long gets an empty machine
 	Throttle     unit.ByteRate // of what that one copies
@@ -44,6 +46,11 @@ type Sight struct {
 	UnderReplicated, Offline int
 	Misled                   int  // partitions whose preferred leader is in sync and does not lead
 	Copying                  bool // a broker that was replaced runs, and does not have everything yet
+
+	// The other fields are needed only for Config.Strimzi.
+	Blocked          []bool // by broker: BlocksRestart is true for one of its partitions
+	Voters           []int  // the brokers that are also controllers, from 1
+	ActiveController int    // the voter that leads the quorum; 0 if none does
 }
 
 // A Verb is what is to be done.
@@ -98,6 +105,7 @@ type Operator struct {
 	until    time.Duration   // the end of that one's time away, or of the pause before it
 	lastSeen []time.Duration // serving, by broker
 	elects   time.Duration   // when it may again
+	roller   roller          // the state of Strimzi's rules for the first roll
 }
 
 // New returns the operator of a cluster whose brokers all serve at time 0.
@@ -106,7 +114,10 @@ func New(config Config, brokers int) *Operator {
 }
 
 // Roll asks for a rolling restart, after those that were asked for before.
-func (o *Operator) Roll(r Roll) { o.rolls = append(o.rolls, r) }
+func (o *Operator) Roll(r Roll) {
+	r.Brokers = slices.Clone(r.Brokers) // Strimzi's rules reorder them
+	o.rolls = append(o.rolls, r)
+}
 
 // Look returns the next step.
 func (o *Operator) Look(now time.Duration, s *Sight) Action {
@@ -119,7 +130,7 @@ func (o *Operator) Look(now time.Duration, s *Sight) Action {
 		o.Log = append(o.Log, Entry{now, goal, s.words(), step})
 	}
 	if action.Verb == Finish {
-		o.rolls, o.next = o.rolls[1:], 0
+		o.rolls, o.next, o.roller = o.rolls[1:], 0, roller{}
 	}
 	return action
 }
@@ -209,6 +220,8 @@ func (o *Operator) roll(now time.Duration, s *Sight, gone int) (Action, string) 
 		return Action{Finish, r.ID}, "done"
 	case now < o.until:
 		return Action{}, "pause"
+	case o.config.Strimzi:
+		return o.rollLikeStrimzi(now, s)
 	}
 	b := r.Brokers[o.next]
 	if s.Brokers[b-1] != Serving {

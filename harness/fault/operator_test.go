@@ -1,0 +1,58 @@
+package fault_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kafkasim/kafkasim/harness/fault"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// A laggingSite has one partition, whose replica on broker 1 never joins the ISR.
+type laggingSite struct{ fakeSite }
+
+func (s *laggingSite) Layout(context.Context) ([]int, []fault.Partition, error) {
+	return []int{1, 2, 3}, []fault.Partition{{Name: "events", Leader: 2, Replicas: []int{2, 3, 1}, ISR: []int{2, 3}, Copies: 3}}, nil
+}
+
+// TestStrimziFollowsMinISR checks that the brokers in the ISR are restarted only after
+// min.insync.replicas has been lowered, although the partition stays under-replicated.
+func TestStrimziFollowsMinISR(t *testing.T) {
+	t.Parallel()
+	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
+duration: 2 min
+cluster: {brokers: 3, controllers: 1, operator: {restart: strimzi}}
+topics: [{name: events, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2}}]
+producers: [{name: app, topic: events, rate: 10/s, record_size: 1 KiB}]
+faults:
+  - {at: 1 s, kind: rolling_restart, duration: 1 s}
+  - {at: 30 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}
+`), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		site := &laggingSite{fakeSite{zero: time.Now()}}
+		e := fault.New(spec, site, site.zero, func(n int) int { return n - 1 }, &strings.Builder{})
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		if err := e.Run(ctx); err != nil {
+			t.Fatal(err)
+		}
+		var before, after []string
+		for _, entry := range e.OperatorLog() {
+			if broker, ok := strings.CutPrefix(entry.Step, "restart broker "); ok && entry.At < 30*time.Second {
+				before = append(before, broker)
+			} else if ok {
+				after = append(after, broker)
+			}
+		}
+		if !slices.Equal(before, []string{"1"}) || !slices.Equal(after, []string{"2", "3"}) {
+			t.Errorf("restarted brokers %v before the change and %v after it, want [1] and [2 3]", before, after)
+		}
+	})
+}

@@ -1,0 +1,80 @@
+package operator
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestBlocksRestart(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		replicas, isr, minISR int
+		inISR, want           bool
+	}{
+		{3, 3, 2, true, false},
+		{3, 2, 1, true, false}, // under-replicated, but above the minimum
+		{3, 2, 2, true, true},
+		{3, 2, 2, false, false},
+		{3, 1, 2, false, true}, // the broker may be the first to catch up
+		{2, 2, 2, true, false},
+		{1, 0, 1, false, false},
+	} {
+		if got := BlocksRestart(c.replicas, c.isr, c.minISR, c.inISR); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+// A strimziCluster has four brokers. A restarted broker serves after 10 s.
+type strimziCluster struct {
+	voters       []int
+	active       int
+	downUntil    [4]time.Duration
+	blockedUntil [4]time.Duration
+}
+
+// stops returns when the operator stops each broker.
+func (c strimziCluster) stops() (steps []string) {
+	o := New(Config{Strimzi: true, ReplaceAfter: math.MaxInt64, MostBroken: 4}, 4)
+	o.Roll(Roll{Brokers: []int{1, 2, 3, 4}})
+	for now := time.Duration(0); now < 20*time.Minute; now += Every {
+		s := &Sight{Brokers: make([]Broker, 4), Blocked: make([]bool, 4), Voters: c.voters, ActiveController: c.active, UnderReplicated: 1}
+		for b := range s.Brokers {
+			if s.Blocked[b] = now < c.blockedUntil[b]; now < c.downUntil[b] {
+				s.Brokers[b] = Down
+			}
+		}
+		if a := o.Look(now, s); a.Verb == Stop {
+			c.downUntil[a.Of-1], steps = now+10*time.Second, append(steps, fmt.Sprint(a.Of, " at ", now))
+		}
+	}
+	return steps
+}
+
+func TestStrimziOrder(t *testing.T) {
+	t.Parallel()
+	type until = [4]time.Duration
+	for name, c := range map[string]struct {
+		cluster strimziCluster
+		want    []string
+	}{
+		"ignores under-replication": {strimziCluster{}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 30s"}},
+		"skips a blocked broker":    {strimziCluster{blockedUntil: until{1: 15 * time.Second}}, []string{"1 at 0s", "3 at 10s", "4 at 20s", "2 at 30s"}},
+		// Attempts are 0.25 s, 0.75 s, ... 15.75 s and 31.75 s after the first.
+		"backs off": {strimziCluster{blockedUntil: until{3: 50 * time.Second}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 1m1.75s"}},
+		// The tenth attempt is at 30 s + 127.75 s.
+		"waits for the next reconciliation": {strimziCluster{blockedUntil: until{3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 20s", "4 at 4m0s"}},
+		"gives up on two brokers":           {strimziCluster{blockedUntil: until{2: 3 * time.Minute, 3: 3 * time.Minute}}, []string{"1 at 0s", "2 at 10s", "3 at 4m0s", "4 at 4m10s"}},
+		"unready first":                     {strimziCluster{downUntil: until{2: time.Minute}}, []string{"3 at 1m0s", "1 at 1m10s", "2 at 1m20s", "4 at 1m30s"}},
+		"readiness timeout":                 {strimziCluster{downUntil: until{2: 7 * time.Minute}}, []string{"1 at 5m0s", "2 at 5m10s", "4 at 5m20s", "3 at 7m0s"}},
+		"controllers first, active last":    {strimziCluster{voters: []int{2, 3, 4}, active: 2}, []string{"3 at 0s", "4 at 10s", "2 at 20s", "1 at 30s"}},
+		"keeps the quorum":                  {strimziCluster{voters: []int{1, 2, 3}, active: 1, downUntil: until{2: 7 * time.Minute}}, []string{"3 at 7m0s", "2 at 7m10s", "1 at 7m20s", "4 at 7m30s"}},
+	} {
+		if got := c.cluster.stops(); !slices.Equal(got, c.want) {
+			t.Errorf("%s: stops %q, want %q", name, got, c.want)
+		}
+	}
+}
