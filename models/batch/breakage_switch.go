@@ -67,22 +67,29 @@ func (w *breakage) translate(now sim.Time, group int, every time.Duration) []kaf
 		for flat := range reads {
 			log := &w.latestLog(reads[flat].partition).log
 			written := sort.Search(len(log.entries), func(i int) bool { return w.batches[log.entries[i].batch].at > at })
-			translated[flat] = max(translated[flat], syncBefore(committed[flat], log.next(log.first+int64(written)-1)))
+			translated[flat] = max(translated[flat], translateOffset(committed[flat], log.next(log.first+int64(written)-1)))
 		}
 	}
 	return translated
 }
 
-// syncBefore is where a committed offset is translated to: just behind the last pair of offsets that MirrorMaker 2 knows. It
-// notes one when offset.lag.max records have passed, and keeps fewer of them the further they are behind the log's end: about one
-// for each doubling (OffsetSyncWriter.PartitionState.update, OffsetSyncStore).
-func syncBefore(committed, end kafka.Offset) kafka.Offset {
+// offsetSyncEvery is the number of records from one offset sync of MirrorMaker 2 to the next: one more than the default of
+// offset.lag.max (OffsetSyncWriter.PartitionState.update).
+const offsetSyncEvery = 100 + 1
+
+// translateOffset is the offset to which MirrorMaker 2 translates a committed offset when the log ends at end: one past the
+// latest offset sync that it has kept at or below that offset (OffsetSyncStore.translateDownstream).
+//
+// The store keeps syncs at exponentially growing distances (OffsetSyncStore.updateSyncArray). For evenly spaced syncs, numbered
+// from 0, its rules leave the first sync, the latest one, and for each power of two the second most recent multiple of it.
+func translateOffset(committed, end kafka.Offset) kafka.Offset {
 	if committed <= 0 {
 		return committed
 	}
-	apart := kafka.Offset(100 + 1)
-	for 4*apart <= end-committed {
-		apart *= 2
+	latest := max(0, end-1) / offsetSyncEvery
+	sync := latest
+	for step := kafka.Offset(1); sync*offsetSyncEvery > committed; step *= 2 {
+		sync = max(0, latest/step-1) * step
 	}
-	return (committed-1)/apart*apart + 1
+	return min(committed, sync*offsetSyncEvery+1)
 }
