@@ -7,6 +7,8 @@ import (
 // A call is one that a service works on, or a request from outside with all its tries.
 type call struct {
 	since    sim.Time // when the request that it comes from was first made
+	asked    sim.Time // when it was sent to its instance
+	weight   int64    // how many merged calls it stands for; 1 once it has a thread
 	tag      int64    // of Ask, with who
 	begun    sim.Time // when it got its thread; Never: it has none
 	by       callID   // who waits for it, or nobody
@@ -25,6 +27,9 @@ type call struct {
 	good     bool // its answer, on the way back
 }
 
+// isRequest reports whether the call is a request from outside, and not a service's call or a consumer's.
+func (c *call) isRequest() bool { return c.instance < 0 && c.caller >= 0 }
+
 // newCall is a call, with nothing of an earlier one but its life.
 func (r *Run) newCall() callID {
 	id := r.unused
@@ -35,13 +40,15 @@ func (r *Run) newCall() callID {
 		r.unused = r.calls[id].next
 	}
 	c := &r.calls[id]
-	*c = call{life: c.life, begun: sim.Never, by: nobody, asks: nobody, next: nobody, instance: -1, used: true}
+	r.live++
+	*c = call{life: c.life, weight: 1, begun: sim.Never, by: nobody, asks: nobody, next: nobody, instance: -1, used: true}
 	return id
 }
 
 // drop ends a call.
 func (r *Run) drop(id callID) {
 	c := &r.calls[id]
+	r.live--
 	c.life++
 	c.used, c.there, c.next = false, false, r.unused
 	r.unused = id
@@ -77,18 +84,29 @@ func (r *Run) Published(now sim.Time, ticket int64, good bool) {
 
 // ask has a call make the next one that it needs.
 func (r *Run) ask(now sim.Time, by callID) {
+	if r.live >= r.nextMerge {
+		r.mergeQueues(now)
+	}
+	if r.calls[by].weight > 1 {
+		r.spread(now, by)
+	}
+	r.send(now, by)
+}
+
+// send makes a call to the next instance in turn.
+func (r *Run) send(now sim.Time, by callID) {
 	id := r.newCall()
 	asker, c := &r.calls[by], &r.calls[id]
 	p := &r.parties[asker.party]
 	to := partyID(p.calls[asker.step])
 	s := &r.parties[to]
 	asker.asks, c.by, c.party, c.instance = id, by, to, s.first+s.turn
-	c.since, c.caller = asker.since, asker.caller
+	c.since, c.caller, c.asked, c.weight = asker.since, asker.caller, now, asker.weight
 	if s.turn++; s.turn == s.count {
 		s.turn = 0
 	}
 	if p.timeout < forever {
-		if p.tries.add(try{now.Add(p.timeout), id, c.life}) {
+		if p.tries.add(try{now.Add(p.timeout), id, c.life}, r.calls) {
 			r.o.Engine.Schedule(now.Add(p.timeout), r.o.Kind, asker.party, triesAge<<lifeBits)
 		}
 	}
@@ -104,6 +122,11 @@ func (r *Run) arrive(now sim.Time, id callID) {
 	c := &r.calls[id]
 	at := &r.instances[c.instance]
 	c.there = at.down == 0
+	for c.weight > 1 && c.there && at.free > 0 {
+		at.free--
+		r.begin(now, r.splitOne(now, id))
+		c = &r.calls[id]
+	}
 	switch {
 	case !c.there: // nothing listens
 		r.answer(now, id, false)
@@ -112,6 +135,7 @@ func (r *Run) arrive(now sim.Time, id callID) {
 		r.begin(now, id)
 	case at.first == nobody:
 		at.first, at.last = id, id
+	case r.merging && r.mergeIntoLast(now, at, id):
 	default:
 		r.calls[at.last].next, at.last = id, id
 	}
@@ -141,10 +165,12 @@ func (r *Run) finish(now sim.Time, id callID, good bool) {
 	r.charge(now, c)
 	c.begun, c.there = sim.Never, false
 	at := &r.instances[c.instance]
-	if at.first == nobody {
+	switch next := at.first; {
+	case next == nobody:
 		at.free++
-	} else {
-		next := at.first
+	case r.calls[next].weight > 1:
+		r.begin(now, r.splitOne(now, next))
+	default:
 		at.first = r.calls[next].next
 		r.begin(now, next)
 	}
@@ -196,7 +222,7 @@ func (r *Run) failed(now sim.Time, id callID) {
 	case int(c.tries) <= p.retries && p.backoff == 0:
 		r.ask(now, id)
 	case int(c.tries) <= p.retries:
-		if c.caller >= 0 && c.instance < 0 && !r.mayWait(now, id) {
+		if c.isRequest() && (!r.mayWait(now, id) || r.mergeBackoff(now, id)) {
 			return
 		}
 		r.schedule(now.Add(p.backoff), callRetries, id)
@@ -209,8 +235,8 @@ func (r *Run) failed(now sim.Time, id callID) {
 
 // retry is the end of a pause before another try.
 func (r *Run) retry(now sim.Time, id callID) {
-	if c := &r.calls[id]; c.caller >= 0 && c.instance < 0 {
-		r.loads[c.caller].waiting--
+	if c := &r.calls[id]; c.isRequest() {
+		r.loads[c.caller].waiting -= c.weight
 	}
 	r.ask(now, id)
 }

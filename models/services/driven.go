@@ -36,37 +36,29 @@ func (r *Run) Oldest(instance int) sim.Time {
 // Thin takes away every second of the calls that can pile up at an instance without limit: those that nobody waits
 // for any more, and those of requests that never give up, which then have no end.
 func (r *Run) Thin(instance int) {
-	at, takes := &r.instances[instance], false
+	at, carry := &r.instances[instance], int64(0) // carry is 1 after an odd number of calls
 	link := &at.first
 	for id := *link; id != nobody; id = *link {
-		by := r.calls[id].by
-		if by == nobody || r.calls[by].instance < 0 && r.calls[by].caller >= 0 && r.parties[r.calls[by].party].timeout == forever {
-			if takes = !takes; takes {
-				*link = r.calls[id].next
-				if r.drop(id); by != nobody {
-					r.drop(by)
-				}
+		c := &r.calls[id]
+		if c.by == nobody || r.calls[c.by].isRequest() && r.parties[r.calls[c.by].party].timeout == forever {
+			left := (c.weight + carry) / 2
+			carry = (c.weight + carry) % 2
+			if left == 0 {
+				*link = c.next
+				r.dropWithCaller(id)
 				continue
 			}
+			r.setWeight(id, left)
 		}
-		at.last, link = id, &r.calls[id].next
+		at.last, link = id, &c.next
 	}
 }
 
 // Thicken doubles the calls that wait at an instance and that nobody waits for any more.
 func (r *Run) Thicken(instance int) {
-	at := &r.instances[instance]
-	for id := at.first; id != nobody; id = r.calls[id].next {
-		if r.calls[id].by != nobody {
-			continue
+	for id := r.instances[instance].first; id != nobody; id = r.calls[id].next {
+		if c := &r.calls[id]; c.by == nobody {
+			c.weight *= 2
 		}
-		twin := r.newCall()
-		life := r.calls[twin].life
-		r.calls[twin] = r.calls[id]
-		r.calls[twin].life, r.calls[id].next = life, twin
-		if at.last == id {
-			at.last = twin
-		}
-		id = twin
 	}
 }

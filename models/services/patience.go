@@ -1,6 +1,8 @@
 package services
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -19,10 +21,17 @@ type try struct {
 type patience struct {
 	tries []try
 	first int // of tries
+	kept  int // the length of tries after the last removal of those that have ended
 }
 
 // add takes a try, and says whether an event is needed for it.
-func (p *patience) add(t try) bool {
+func (p *patience) add(t try, calls []call) bool {
+	const pruneAbove = 1 << 16
+	if len(p.tries)-p.first > max(pruneAbove, 2*p.kept) {
+		// With a long timeout, most tries have ended long before it. The first one stays, as it has the event.
+		open := slices.DeleteFunc(p.tries[p.first+1:], func(t try) bool { return calls[t.call].life != t.life })
+		p.tries, p.kept = p.tries[:p.first+1+len(open)], len(open)
+	}
 	if p.first > len(p.tries)/2 {
 		p.tries, p.first = p.tries[:copy(p.tries, p.tries[p.first:])], 0
 	}
@@ -42,11 +51,16 @@ func (r *Run) onAge(now sim.Time, party partyID) {
 			return
 		}
 		if waits { // it gets a new try, behind this one, which must not ask for an event of its own
-			by := c.by
-			c.by, r.calls[by].asks = nobody, nobody
-			r.failed(now, by)
+			r.giveUp(now, t.call)
 			p = &r.parties[party].tries
 		}
 		p.first++
 	}
+}
+
+// giveUp fails the try of a call's caller. The work on the call goes on.
+func (r *Run) giveUp(now sim.Time, id callID) {
+	by := r.calls[id].by
+	r.calls[id].by, r.calls[by].asks = nobody, nobody
+	r.failed(now, by)
 }

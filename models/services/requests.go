@@ -9,9 +9,12 @@ import (
 // A load is requests from outside, and what became of them.
 type load struct {
 	arrivals workload.Arrivals
-	waiting  int // for a retry
-	buffer   int
+	waiting  int64 // for a retry
+	buffer   int64
 	seen     tally.Requests
+
+	backingOff map[mergeKey]callID // the requests whose backoff began in slot, while very many wait
+	slot       sim.Time
 }
 
 // nextRequest plans the next request, if it comes before their end.
@@ -38,7 +41,7 @@ func (r *Run) Ask(at sim.Time, reader int, who int32, tag int64) {
 // ends is the last answer to who calls from outside, or the last failure.
 func (r *Run) ends(now sim.Time, id callID, good bool) {
 	c := &r.calls[id]
-	caller, since, who, tag := c.caller, c.since, c.who, c.tag
+	caller, since, who, tag, weight := c.caller, c.since, c.who, c.tag, c.weight
 	r.drop(id)
 	if caller < 0 {
 		r.o.Outside.Answered(now, who, tag, good)
@@ -46,33 +49,39 @@ func (r *Run) ends(now sim.Time, id callID, good bool) {
 	}
 	seen := &r.loads[caller].seen
 	if !good {
-		seen.Failed++
-		r.tell(now, since, caller, Failed)
+		seen.Failed += weight
+		r.tell(now, since, caller, Failed, weight)
 		return
 	}
 	seen.Answered++
-	r.tell(now, since, caller, Answered)
+	r.tell(now, since, caller, Answered, 1)
 	if since >= r.o.Warm {
 		seen.Latency.Add(int64(now.Sub(since)), 1)
 	}
 }
 
-func (r *Run) tell(now, since sim.Time, caller int32, how End) {
-	if r.o.Ended != nil {
+func (r *Run) tell(now, since sim.Time, caller int32, how End, requests int64) {
+	if r.o.Ended == nil {
+		return
+	}
+	for range requests {
 		r.o.Ended(now, since, int(caller), how)
 	}
 }
 
-// mayWait lets a request wait for a retry, or drops it where too many do.
+// mayWait lets a request wait for a retry, or drops it where too many do. Of a merged request, as many wait as there is room for.
 func (r *Run) mayWait(now sim.Time, id callID) bool {
-	l := &r.loads[r.calls[id].caller]
-	if l.waiting >= l.buffer {
-		l.seen.Dropped++
-		r.tell(now, r.calls[id].since, r.calls[id].caller, Dropped)
-		r.drop(id)
-		return false
+	c := &r.calls[id]
+	l := &r.loads[c.caller]
+	if excess := c.weight - (l.buffer - l.waiting); excess > 0 {
+		l.seen.Dropped += excess
+		r.tell(now, c.since, c.caller, Dropped, excess)
+		if c.weight -= excess; c.weight == 0 {
+			r.drop(id)
+			return false
+		}
 	}
-	l.waiting++
+	l.waiting += c.weight
 	return true
 }
 
@@ -83,8 +92,8 @@ func (r *Run) Requests() []tally.Requests {
 		all[i] = r.loads[i].seen
 	}
 	for i := range r.calls {
-		if c := &r.calls[i]; c.used && c.instance < 0 && c.caller >= 0 {
-			all[c.caller].InFlight++
+		if c := &r.calls[i]; c.used && c.isRequest() {
+			all[c.caller].InFlight += c.weight
 		}
 	}
 	return all

@@ -6,6 +6,8 @@
 // makes, one after the other. Calls go to instances in turn, and wait there for a free thread in the order in
 // which they came. Who gives up a call does not stop the work on it: that is how retries can keep a service down
 // whose trouble is over (Bronson et al., Metastable Failures in Distributed Systems, HotOS '21).
+//
+// Queues have no limit. Very long ones are stored as merged calls (backlog.go), so that memory stays bounded.
 package services
 
 import (
@@ -62,6 +64,12 @@ type Run struct {
 	unused    callID // the first of those that can be used again
 	scratch   []callID
 	loads     []load
+
+	live       int  // calls in use
+	mergeAbove int  // the constant, except in tests
+	nextMerge  int  // the value of live at which queues are merged next
+	merging    bool // they have been merged before
+	precision  int  // of merged calls, in bits
 }
 
 // What events happen to: indices in Run.calls and Run.parties.
@@ -92,7 +100,7 @@ type party struct {
 
 // New returns services that have nothing to do yet, and schedules the first requests.
 func New(o Options) *Run {
-	r := &Run{o: o, unused: nobody}
+	r := &Run{o: o, unused: nobody, mergeAbove: mergeAbove, nextMerge: mergeAbove, precision: timeBits}
 	for i := range o.Services {
 		s := &o.Services[i]
 		r.parties = append(r.parties, party{
@@ -106,7 +114,7 @@ func New(o Options) *Run {
 	for i := range o.Requests {
 		q := &o.Requests[i]
 		r.parties = append(r.parties, party{calls: []int{q.To}, timeout: q.Timeout, retries: q.Retries, backoff: q.Backoff})
-		r.loads = append(r.loads, load{buffer: q.Buffer})
+		r.loads = append(r.loads, load{buffer: int64(q.Buffer)})
 		if o.Curves != nil {
 			r.loads[i].arrivals = workload.NewArrivals(o.Curves[i], q.Arrivals, 0, 1, rng.New(o.Seed, "requests/"+q.Name, "arrivals"))
 			r.nextRequest(i)
@@ -132,6 +140,7 @@ const (
 	callRetries                // it tries again, or for the first time
 	callPublished              // what it published is there
 	callRefused                // or is not
+	callDeadline               // it was split from a merged call, and its caller may have waited too long
 )
 
 const lifeBits = 32
@@ -166,6 +175,8 @@ func (r *Run) On(now sim.Time, id sim.Entity, arg int64) {
 		r.retry(now, id)
 	case callPublished, callRefused:
 		r.finish(now, id, what == callPublished)
+	case callDeadline:
+		r.onDeadline(now, id)
 	}
 }
 
@@ -195,11 +206,4 @@ func (r *Run) Busy(service int) float64 {
 }
 
 // Idle says whether nothing is under way.
-func (r *Run) Idle() bool {
-	for i := range r.calls {
-		if r.calls[i].used {
-			return false
-		}
-	}
-	return true
-}
+func (r *Run) Idle() bool { return r.live == 0 }
