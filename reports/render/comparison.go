@@ -22,6 +22,7 @@ func Comparison(w io.Writer, c *compare.Comparison, options TerminalOptions) err
 	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour, full: options.Full}
 	p.side("A", &c.A)
 	p.side("B", &c.B)
+	p.doubts(c.Doubts)
 	if words := comparisonInWords(c); len(words) > 0 {
 		p.line("")
 		p.paragraph("", bold, clean(strings.Join(words, " ")))

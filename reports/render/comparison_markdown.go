@@ -19,6 +19,9 @@ func ComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 	}{{"A", &c.A}, {"B", &c.B}} {
 		fmt.Fprintf(&b, "- **%s** %s (%s)\n", s.letter, plain(sideName(s.side)), plain(strings.Join(sideParts(s.side), ", ")))
 	}
+	for _, doubt := range c.Doubts {
+		fmt.Fprintf(&b, "\nWarning: %s.\n", plain(doubt))
+	}
 	if words := comparisonInWords(c); len(words) > 0 {
 		fmt.Fprintf(&b, "\n%s\n", plain(strings.Join(words, " ")))
 	}

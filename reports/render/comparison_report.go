@@ -20,13 +20,13 @@ func comparisonReport(c *compare.Comparison, a, b *result.Set) *document {
 	if c.A.Scenario == c.B.Scenario {
 		d.title = c.A.Scenario + ", compared"
 	}
-	first := []block{
-		{statements: []statement{{lead: "A", words: sideName(&c.A)}, {lead: "B", words: sideName(&c.B)}}},
+	first := append([]block{{statements: []statement{{lead: "A", words: sideName(&c.A)}, {lead: "B", words: sideName(&c.B)}}}}, doubtBlocks(c.Doubts)...)
+	first = append(first, []block{
 		paragraph(strings.Join(comparisonInWords(c), " ")),
 		{table: answers(c)},
 		{table: alertsOfBoth(c.A.Alerts, c.B.Alerts)},
 		marked("", faint, capital(design(c))+"."),
-	}
+	}...)
 	if g := c.Gate; g != nil {
 		first = append(first, marked(string(g.Verdict)+": ", gateStyle(g.Verdict), g.Words))
 	}

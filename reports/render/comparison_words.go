@@ -93,9 +93,6 @@ func roughly(v *compare.Value, unit string) string { return rough(float64(v.Valu
 // comparisonInWords says what broke on both sides, and what B saves and costs.
 func comparisonInWords(c *compare.Comparison) []string {
 	var words []string
-	for _, doubt := range c.Doubts {
-		words = append(words, "Warning: "+doubt+".")
-	}
 	broke := [2]string{}
 	for i, s := range []*compare.Side{&c.A, &c.B} {
 		if s.About != nil {

@@ -5,13 +5,16 @@ import (
 	"strings"
 )
 
+// warningLead is the label of a warning among the first lines of a result.
+const warningLead = "Warning"
+
 // doubts writes the warnings that precede a result.
 func (p *page) doubts(doubts []string) {
-	for _, doubt := range doubts {
-		p.paragraph("Warning: ", unsure, clean(doubt))
-	}
 	if len(doubts) > 0 {
 		p.line("")
+	}
+	for _, doubt := range doubts {
+		p.paragraph("Warning: ", unsure, clean(doubt))
 	}
 }
 

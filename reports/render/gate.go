@@ -43,6 +43,7 @@ func (p *page) gateCase(c *gate.Case) {
 	if about := gateAbout(c); about != "" {
 		words += ": " + about
 	}
+	p.gateDoubts(c)
 	p.paragraph(lead, stateStyle(state), words)
 	if c.Broken {
 		return // the command shows the lines themselves
@@ -52,6 +53,9 @@ func (p *page) gateCase(c *gate.Case) {
 		if state == gate.Holds && f.Weight == gate.Told && f.Detail == "" {
 			continue // what got better is good to know, and in the summary
 		}
+		if f.Weight == gate.Doubtful {
+			continue // shown before the verdict
+		}
 		text := clean(f.Words)
 		if f.Weight == gate.Known {
 			text = "known: " + text
@@ -60,6 +64,20 @@ func (p *page) gateCase(c *gate.Case) {
 			text += " (" + clean(f.Detail) + ")"
 		}
 		p.paragraph(pad(gateLead)+"- ", normal, text)
+	}
+}
+
+// gateDoubts writes the warnings that precede a scenario's verdict, below the scenario's name.
+func (p *page) gateDoubts(c *gate.Case) {
+	named := false
+	for i := range c.Findings {
+		if f := &c.Findings[i]; f.Weight == gate.Doubtful {
+			if !named {
+				p.paragraph("", normal, clean(c.Name)+":")
+			}
+			named = true
+			p.paragraph("  - ", unsure, clean(f.Words))
+		}
 	}
 }
 

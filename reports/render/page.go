@@ -61,7 +61,7 @@ func (p *page) happened() {
 	last := ""
 	for _, s := range all {
 		lead := s.lead
-		if lead == last {
+		if lead == last && lead != warningLead { // warnings span several lines and would run together
 			lead = ""
 		}
 		last = s.lead

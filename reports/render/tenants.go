@@ -21,8 +21,8 @@ func Tenants(w io.Writer, t *tenants.Table, options TerminalOptions) error {
 	}
 	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour}
 	p.paragraph("", faint, clean(t.Scenario+" · "+strings.Join(tenantsParts(t), " · ")))
-	p.line("")
 	p.doubts(t.Doubts)
+	p.line("")
 	p.paragraph("", bold, clean(t.Words()))
 	p.add(tenantsTable(t))
 	p.line("")

@@ -19,8 +19,8 @@ func Varied(w io.Writer, t *vary.Table, options TerminalOptions) error {
 	}
 	p := page{width: min(max(width, leastWidth), mostWidth), colour: options.Colour}
 	p.paragraph("", faint, clean(t.Scenario+" · "+strings.Join(variedParts(t), " · ")))
-	p.line("")
 	p.doubts(t.Doubts)
+	p.line("")
 	p.paragraph("", bold, clean(t.Words()))
 	p.add(variedTable(t))
 	if len(t.Alike()) > 0 {

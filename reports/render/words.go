@@ -44,7 +44,7 @@ func happened(set *result.Set) []statement {
 func doubtsInWords(set *result.Set) []statement {
 	var all []statement
 	for _, words := range set.About.Doubts {
-		all = append(all, statement{"Warning", words, unsure})
+		all = append(all, statement{warningLead, words, unsure})
 	}
 	return all
 }
