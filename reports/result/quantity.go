@@ -63,8 +63,9 @@ func Percent(share float64) string {
 	if a := math.Abs(share); a > 0 && a < 1e-5 {
 		return strconv.FormatFloat(share, 'g', 2, 64)
 	}
-	if missing := 1 - share; missing > 0 && missing < 0.01 {
-		digits := min(int(math.Ceil(-math.Log10(missing))), 14)
+	const roundingError = 1e-14 // of sums of floats; no run has so many records that less could be a real loss
+	if missing := 1 - share; missing > roundingError && missing < 0.01 {
+		digits := int(math.Ceil(-math.Log10(missing)))
 		return strconv.FormatFloat(100*share, 'f', max(digits-1, 0), 64) + " %"
 	}
 	return significant(100*share) + " %"
