@@ -270,7 +270,7 @@ func (w *world) stayAway() []bool {
 		}
 		for _, n := range w.faults.active[i].nodes {
 			if int(n) < w.plan.brokers {
-				away[n] = !w.answers(n)
+				away[n] = !w.answers(n) || w.plan.spec.Faults[i].Kind == scenarios.BrokerStop // it answers while it shuts down
 			}
 		}
 	}

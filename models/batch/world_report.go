@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/result/story"
 	"github.com/kafkasim/kafkasim/reports/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim"
 )
 
 const acksNone = scenarios.AcksNone
@@ -88,6 +89,9 @@ func (w *world) topicSheet(s *tally.Sheet) {
 		for p := range w.existing[t] {
 			x := &o.partitions[int(topic.first)+p]
 			sum.Stall = max(sum.Stall, x.stall)
+			if x.Leaderless && x.faultAt != sim.Never {
+				sum.Unelected = max(sum.Unelected, w.engine.Now().Sub(x.faultAt))
+			}
 			sum.Leaderless += x.leaderlessTime
 			sum.UnderReplicated += x.underReplicatedTime
 			sum.UnderMinISR += x.underMinTime

@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -118,6 +119,18 @@ func (w *world) step() bool {
 	return true
 }
 
+// closePauses counts the rebalance pauses of partitions that still have records to read, and no consumer, at the end of a run.
+func (w *world) closePauses(now sim.Time) {
+	for i := range w.consumers.groups {
+		g := &w.consumers.groups[i]
+		for flat, since := range g.stoppedAt {
+			if since != sim.Never && w.processedUpTo(g, int32(flat)) < w.willCommit(w.plan.groups[i].partitions[flat].partition) {
+				w.noteRebalancePause(i, flatID(flat), since, now)
+			}
+		}
+	}
+}
+
 // finish closes what is open at the end of a run.
 func (w *world) finish() {
 	now := w.engine.Now()
@@ -135,6 +148,7 @@ func (w *world) finish() {
 			w.deliver(now, memberID(i))
 		}
 	}
+	w.closePauses(now)
 	w.checkWorld()
 	if w.failure == nil {
 		w.checkEnd()

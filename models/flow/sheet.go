@@ -1,6 +1,9 @@
 package flow
 
-import "github.com/kafkasim/kafkasim/reports/result/tally"
+import (
+	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/sim"
+)
 
 // sheet is what the day has counted, but for the load of brokers. Every record has one end.
 func (d *day) sheet() *tally.Sheet {
@@ -52,6 +55,11 @@ func (d *day) producer(i int, read *readEnd) tally.Producer {
 // tally is the group's part of the sheet.
 func (g *readers) tally() tally.Group {
 	v := &g.seen
+	for p := range g.parts { // a pause that has not ended counts until the end of the run
+		if x := &g.parts[p]; x.owner == noOwner && x.orphan > 0 && x.orphan != sim.Never && g.waits(int32(p), g.now) >= 1 {
+			v.resumed(x, g.now)
+		}
+	}
 	out := tally.Group{
 		Rebalances: int64(g.crew.Rebalances() - v.rebalancesBefore), Pause: v.pause, Paused: v.paused, Peak: v.peak,
 		LagRecords: &v.lagRecords, LagTime: &v.lagTime, LagCommitted: &v.committed, Members: &v.members, MemberTime: v.memberTime,

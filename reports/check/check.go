@@ -14,6 +14,8 @@
 //     can be lost (proof.go).
 //   - A greatest (least) value that already lies beyond the limit fails, although
 //     its interval straddles: no further run can take it back.
+//   - What had not ended when a run did, such as a reassignment, may take any longer time.
+//     No upper limit passes then, and one that the elapsed time exceeds fails.
 //   - Identical values in every run give Student's interval no width. They are a
 //     property of the scenario rather than an estimate, so a plain objective is
 //     judged on every run; fewer than result.EnoughToRank say nothing at 95 %. Lost
@@ -98,7 +100,7 @@ func judge(j *judgement) result.ObjectiveResult {
 	if a, proven := j.proof(); proven {
 		return a.result(o, unit)
 	}
-	a := j.aggregate()
+	a := j.withUnfinished(j.aggregate())
 	if a.verdict != result.Fail && j.overloaded() { // which makes nothing better, so that what fails does
 		return answer{words: "brokers get more than they can do, and what has to wait for that is not simulated; run some minutes with --plane batch"}.result(o, unit)
 	}

@@ -38,6 +38,7 @@ type column struct {
 	numerator   []float64 // ratio; 0 where not observed
 	denominator []float64
 	spread      spread // distribution
+	unfinished  Unfinished
 }
 
 // A spread is what a Builder keeps of a distribution.
@@ -230,6 +231,9 @@ func (c *column) possible(o *Observation) error {
 
 // add takes one replication's observation, which is possible.
 func (c *column) add(o *Observation) {
+	if o.Unfinished {
+		c.unfinished.add(o.Elapsed)
+	}
 	switch c.kind {
 	case Count, Gauge:
 		c.value = append(c.value, valueOf(o))

@@ -28,7 +28,7 @@ type figures struct {
 // over replications, that of a pooled ratio is the ratio of totals; the mean of
 // a distribution is a ratio of totals, Σ value·weight over Σ weight.
 func (c *column) metric(by *summary) Metric {
-	m := Metric{Name: c.name, Unit: c.unit, Kind: c.kind, Mean: math.NaN(), CI95: NoInterval()}
+	m := Metric{Name: c.name, Unit: c.unit, Kind: c.kind, Mean: math.NaN(), CI95: NoInterval(), Unfinished: c.unfinished}
 	switch c.kind {
 	case Count, Gauge:
 		f := by.figures(c.value)

@@ -75,14 +75,15 @@ type (
 		Alerts       []Alert               `json:"alerts,omitempty"`
 	}
 	fileMetric struct {
-		Unit      string            `json:"unit"`
-		Kind      string            `json:"kind"`
-		Mean      Figure            `json:"mean"`
-		CI95      numbers           `json:"ci95"`
-		Bound     bool              `json:"bound,omitempty"`
-		Quantiles map[string]Figure `json:"quantiles"`
-		Histogram *fileHistogram    `json:"histogram,omitempty"`
-		Samples   members[numbers]  `json:"samples"`
+		Unit       string            `json:"unit"`
+		Kind       string            `json:"kind"`
+		Mean       Figure            `json:"mean"`
+		CI95       numbers           `json:"ci95"`
+		Bound      bool              `json:"bound,omitempty"`
+		Unfinished Unfinished        `json:"unfinished,omitzero"`
+		Quantiles  map[string]Figure `json:"quantiles"`
+		Histogram  *fileHistogram    `json:"histogram,omitempty"`
+		Samples    members[numbers]  `json:"samples"`
 	}
 	fileHistogram struct {
 		Edges  numbers `json:"edges"`
@@ -186,7 +187,7 @@ func (f *fileSet) metric(name string, p *problems) Metric {
 	in := f.Metrics[name]
 	where := "metrics: " + name
 	m := Metric{
-		Name: name, Unit: in.Unit, Mean: float64(in.Mean), Bound: in.Bound,
+		Name: name, Unit: in.Unit, Mean: float64(in.Mean), Bound: in.Bound, Unfinished: in.Unfinished,
 		CI95: interval(in.CI95, where, p),
 	}
 	for _, k := range []Kind{Count, Gauge, Ratio, Distribution} {

@@ -32,6 +32,9 @@ type Observation struct {
 	Numerator    float64       // ratio
 	Denominator  float64       // ratio
 	Distribution *stats.Sketch // distribution: ns for times, whole units otherwise
+	// Unfinished is true if what the metric times had not ended when the run did. It had lasted Elapsed seconds by then.
+	Unfinished bool
+	Elapsed    float64
 }
 
 // A Series is a value over simulated time on the Set's common grid.

@@ -86,12 +86,25 @@ type Metric struct {
 	CI95 Interval // of Mean
 	// Bound marks nines of which only a lower bound is known, because no
 	// replication lost anything: Mean and CI95.Low are the bound.
-	Bound     bool
-	Quantiles []Quantile // ascending; pooled for a distribution, else over replications
-	Samples   []Column   // "value", or "p50", "p99", "max", "mean" for a distribution
-	Histogram *Histogram // of a distribution, pooled; nil of nothing
+	Bound      bool
+	Quantiles  []Quantile // ascending; pooled for a distribution, else over replications
+	Samples    []Column   // "value", or "p50", "p99", "max", "mean" for a distribution
+	Histogram  *Histogram // of a distribution, pooled; nil of nothing
+	Unfinished Unfinished // runs that the figures above leave out
 
 	spread *spread // what a distribution's intervals are made from; nil after Read
+}
+
+// Unfinished counts the runs that ended before what a metric times did, such as a reassignment.
+type Unfinished struct {
+	Runs    int     `json:"runs"`
+	AtLeast float64 `json:"at_least"` // seconds that it had lasted in each of them
+}
+
+func (u *Unfinished) add(elapsed float64) {
+	if u.Runs++; u.Runs == 1 || elapsed < u.AtLeast {
+		u.AtLeast = elapsed
+	}
 }
 
 // A Quantile is the value that the share P (0..1) of what was observed does not exceed.

@@ -78,7 +78,7 @@ func (o *ObjectiveResult) file() fileObjective {
 
 func (m *Metric) file() fileMetric {
 	f := fileMetric{
-		Unit: m.Unit, Kind: m.Kind.String(), Mean: Figure(m.Mean), CI95: m.CI95.file(), Bound: m.Bound,
+		Unit: m.Unit, Kind: m.Kind.String(), Mean: Figure(m.Mean), CI95: m.CI95.file(), Bound: m.Bound, Unfinished: m.Unfinished,
 		Quantiles: make(map[string]Figure, len(m.Quantiles)),
 	}
 	for _, q := range m.Quantiles {

@@ -64,6 +64,16 @@ func (s *Sheet) longest(l *list, metric string, tasks []Task) {
 		}
 	}
 	l.maybe(metric, "", longest.Seconds(), ended)
+	for _, t := range tasks {
+		l.unfinished(max(0, s.Spec.Duration-t.From), t.To > s.Spec.Duration)
+	}
+}
+
+// unfinished notes, if open is true, that what the latest observation times had lasted so long without ending.
+func (l *list) unfinished(elapsed time.Duration, open bool) {
+	if o := &l.items[len(l.items)-1]; open {
+		o.Unfinished, o.Elapsed = true, max(o.Elapsed, elapsed.Seconds())
+	}
 }
 
 // unfinished is a sentence for each task that had not ended, and one for full disks.

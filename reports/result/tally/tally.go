@@ -53,7 +53,8 @@ type Topic struct {
 	// Partition-time, summed.
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
-	Failover *stats.Sketch // leader.failover in ns
+	Failover  *stats.Sketch // leader.failover in ns
+	Unelected time.Duration // the longest that a partition had waited for a new leader when the run ended
 }
 
 // A Read is what a group read of a topic.
@@ -149,13 +150,14 @@ type Peak struct {
 	at      time.Duration
 	drained time.Duration
 	isBack  bool
+	last    time.Duration // the latest sample
 }
 
 // Follow notes a group's lag at an instant since the start of the run: its peak,
 // and when it is back at its steady level, which is at most a tenth of the peak
 // above where it was when the warm-up ended. Until then, warming is true.
 func (p *Peak) Follow(at time.Duration, lag int64, warming bool) {
-	if warming {
+	if p.last = at; warming {
 		p.steady = lag
 	}
 	if lag > p.highest {
@@ -175,6 +177,9 @@ func (p *Peak) Drain() (time.Duration, bool) {
 	}
 	return p.drained - p.at, true
 }
+
+// Elapsed is the time from the peak to the latest sample.
+func (p *Peak) Elapsed() time.Duration { return p.last - p.at }
 
 // Held reports whether there was a peak that has not drained.
 func (p *Peak) Held() bool { return p.highest > 0 && !p.isBack }
