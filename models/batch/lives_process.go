@@ -73,16 +73,34 @@ const bootSlice = 10 * time.Millisecond
 // was usual is the slowest seen (4.3.1).
 const bootFloor = 0.25
 
-// Boot draws a start of broker b's process. Without clean logs (logs > 0) it checks
-// bytes of so many logs again.
-func (m *machines) Boot(b, logs int, bytes int64, threads int) boot {
+// A Recovery is the work of a broker that starts after an unclean shutdown: it reads and checks the
+// active segment of each log again (LogLoader.recoverLog, models/kafka/README.md A.11).
+type Recovery struct {
+	Logs      int // 0 after a clean shutdown
+	Bytes     unit.Bytes
+	Threads   int  // num.recovery.threads.per.data.dir
+	LostCache bool // the machine went down too, so the page cache is empty
+}
+
+// Time is how long the recovery adds to a start that would otherwise take clean. The threads or the
+// disk limit it, whichever is slower; the disk reads only what the page cache does not hold.
+func (r Recovery) Time(h *scenarios.Hardware, clean time.Duration) time.Duration {
+	if r.Logs == 0 {
+		return 0
+	}
+	threads, uncached := max(1, min(r.Threads, r.Logs)), r.Bytes
+	if !r.LostCache {
+		uncached = max(0, r.Bytes-h.PageCache)
+	}
+	checks := (h.RecoveryRate * unit.ByteRate(min(threads, max(1, h.Cores)))).TimeFor(r.Bytes)
+	return time.Duration(recoverShare*float64(r.Logs)*float64(clean))/time.Duration(threads) + max(checks, h.DiskRead.TimeFor(uncached))
+}
+
+// Boot draws a start of broker b's process.
+func (m *machines) Boot(b int, r Recovery) boot {
 	h := m.host.Hardware(b)
 	settled := m.life[b].LognormalDuration(h.CleanLoad.Median, h.CleanLoad.P99)
-	recovery := time.Duration(0)
-	if logs > 0 {
-		rate := h.RecoveryRate * unit.ByteRate(max(1, threads))
-		recovery = time.Duration(recoverShare*float64(logs)*float64(settled))/time.Duration(max(1, threads)) + rate.TimeFor(unit.Bytes(bytes))
-	}
+	recovery := r.Time(h, settled)
 	return boot{
 		votes:     time.Duration(voteShare * float64(settled)),
 		registers: time.Duration(registerShare * float64(settled)),
@@ -213,14 +231,15 @@ func (m *machines) Exit(b int) time.Duration {
 // moves when a segment rolls or a process stops in order, so that it is in the last
 // segment (LogLoader.recoverLog, kafka.md A.11). Empty directories have nothing to check.
 func (w *lives) boot(b nodeID) boot {
-	logs, bytes := 0, int64(0)
+	work := Recovery{Threads: w.plan.cluster.Config.RecoveryThreads}
 	if br := &w.brokers[b]; !br.marker.there && !br.wiped {
 		for _, r := range w.hosts[b] {
-			bytes += w.replicas[r].log.segment
+			work.Bytes += unit.Bytes(w.replicas[r].log.segment)
 		}
-		logs = len(w.hosts[b]) + w.idleLogs()
+		work.Logs = len(w.hosts[b]) + w.idleLogs()
+		work.LostCache = !w.machines.host.Cached(int(b), w.machines.host.Appended(int(b))-1)
 	}
-	return w.machines.Boot(int(b), logs, bytes, w.plan.cluster.Config.RecoveryThreads)
+	return w.machines.Boot(int(b), work)
 }
 
 // idleLogs is how many partitions of __consumer_offsets that no group uses a broker
@@ -328,7 +347,7 @@ func (w *lives) resetBrokers(before []replica) {
 		if t.lives != nil {
 			number = t.lives[number]
 		}
-		w.fetcherID[i] = fetcherNumber(t.name, number, k)
+		w.fetcherID[i] = FetcherNumber(t.name, number, k)
 		for n, id := range w.assigned[i] {
 			r := p.partitions[i].replica + n
 			w.replicas[r] = replica{

@@ -20,7 +20,7 @@ func TestBootHasItsPhases(t *testing.T) {
 	var above float64
 	const n = 2000
 	for range n {
-		b := m.Boot(0, 0, 0, 2)
+		b := m.Boot(0, Recovery{})
 		within(t, "registration, of the start", float64(b.registers)/float64(b.settled), 0.66, 0.67)
 		within(t, "following, of the start", float64(b.follows)/float64(b.settled), 0.9, 0.92)
 		if b.settled > h.CleanLoad.Median {
@@ -35,12 +35,12 @@ func TestBootHasItsPhases(t *testing.T) {
 	s.run(0)
 	m = &s.runner.world.machines
 	for range 3 {
-		if b := m.Boot(1, 0, 0, 2); b.settled != 2*time.Second {
+		if b := m.Boot(1, Recovery{}); b.settled != 2*time.Second {
 			t.Errorf("a start without a spread takes %v", b.settled)
 		}
 	}
 	// 60 logs of a 600th of the start and 500 MB at 250 MB/s a thread.
-	logs, bytes := m.Boot(1, 60, 0, 2), m.Boot(1, 60, 500*int64(unit.MB), 2)
+	logs, bytes := m.Boot(1, Recovery{Logs: 60, Threads: 2}), m.Boot(1, Recovery{Logs: 60, Bytes: 500 * unit.MB, Threads: 2})
 	within(t, "seconds of recovery of 60 empty logs", (logs.settled - 2*time.Second).Seconds(), 0.099, 0.101)
 	within(t, "seconds of recovery of 500 MB more", (bytes.settled - logs.settled).Seconds(), 0.999, 1.001)
 	within(t, "seconds until the registration of an unclean start", logs.registers.Seconds(), 1.333, 1.334)

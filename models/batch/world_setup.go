@@ -149,9 +149,9 @@ func (w *world) reset(s *shared, number int) {
 	w.begin()
 }
 
-// fetcherNumber is which of a broker pair's fetchers reads a partition
+// FetcherNumber is which of a broker pair's fetchers reads a partition
 // (AbstractFetcherManager.getFetcherId: abs(31·hash(topic) + partition) mod n).
-func fetcherNumber(topic string, partition, n int) int32 {
+func FetcherNumber(topic string, partition, n int) int32 {
 	h := 31*javaHash(topic) + int32(partition)
 	return (h & 0x7fffffff) % int32(n)
 }

@@ -16,7 +16,10 @@ type breakage struct {
 	at       sim.Time
 	kind     scenarios.FaultKind
 	away     time.Duration // Forever: they do not come back
-	copies   time.Duration // for so long they then copy what they have missed
+	recovery time.Duration // of their logs, after an unclean shutdown
+	stale    time.Duration // for how long their logs had not grown, if the fault interrupts a recovery
+	copies   time.Duration // until the last partition has then caught up; Forever if it does not
+	catchUps []catchUp     // in the order of partitions; those that catch up at once are left out
 	brokers  []kafka.BrokerID
 	voters   []int // controllers that go with them, as a slice numbers them: 101..
 	fault    *scenarios.Fault
@@ -31,12 +34,15 @@ func (b *breakage) ends() sim.Time {
 	return b.at.Add(b.away)
 }
 
+// recovered is when its brokers have recovered their logs.
+func (b *breakage) recovered() sim.Time { return b.ends().Add(b.recovery) }
+
 // lacks is for how long they do not have what the others have.
 func (b *breakage) lacks() time.Duration {
 	if b.away == scenarios.Forever || b.copies == scenarios.Forever {
 		return scenarios.Forever
 	}
-	return b.away + b.copies
+	return b.away + b.recovery + b.copies
 }
 
 // inSync is when they have it again.
@@ -44,7 +50,8 @@ func (b *breakage) inSync() sim.Time { return b.at.Add(b.lacks()) }
 
 // breakages finds whom the faults of a scenario hit, in order of time, and says which of
 // them hit nobody. It begins with those of full disks.
-func breakages(spec *scenarios.Spec, c *cluster, full []breakage, draws *rng.Stream) (all []breakage, warnings []string) {
+func (d *day) breakages(full []breakage, draws *rng.Stream) (all []breakage, warnings []string) {
+	spec, c := d.spec, &d.cluster
 	all = slices.Clone(full)
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
@@ -63,10 +70,13 @@ func breakages(spec *scenarios.Spec, c *cluster, full []breakage, draws *rng.Str
 		}
 		if f.Kind == scenarios.ReplaceBroker && len(brokers) > 0 {
 			all = replacement(spec, all, f, brokers[0])
+			interruptRecovery(all[:len(all)-1], &all[len(all)-1])
 			continue
 		}
 		if f.Kind == scenarios.RollingRestart {
-			all = append(all, oneByOne(c, f, brokers)...)
+			for _, b := range oneByOne(c, f, brokers) {
+				all = d.withRecovery(all, b)
+			}
 			continue
 		}
 		brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) })
@@ -76,7 +86,7 @@ func breakages(spec *scenarios.Spec, c *cluster, full []breakage, draws *rng.Str
 			}
 			continue
 		}
-		all = append(all, breakage{at: at, kind: f.Kind, away: f.Duration, brokers: brokers, voters: votersHit(&spec.Clusters[f.Target.Cluster], f), fault: f})
+		all = d.withRecovery(all, breakage{at: at, kind: f.Kind, away: f.Duration, brokers: brokers, voters: votersHit(&spec.Clusters[f.Target.Cluster], f), fault: f})
 	}
 	over := sim.Time(spec.Duration + spec.Drain) // before a slow rolling restart is
 	all = slices.DeleteFunc(all, func(b breakage) bool { return b.at >= over })
@@ -186,7 +196,7 @@ func downBy(all []breakage, broker kafka.BrokerID, at sim.Time) int {
 // leader is who leads a partition at a time: the first of its replicas that is there.
 func (c *cluster) leader(p int32, all []breakage, at sim.Time) kafka.BrokerID {
 	for _, b := range c.placed[p] {
-		if !isDown(all, b, at) {
+		if !slices.ContainsFunc(all, func(x breakage) bool { return x.at <= at && at < x.recovered() && slices.Contains(x.brokers, b) }) {
 			return b
 		}
 	}

@@ -1,7 +1,7 @@
 package flow
 
 import (
-	"math"
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,83 +11,155 @@ import (
 )
 
 const (
-	// copyStep is how often the load is looked at while brokers copy.
+	// copyStep is how often the load is sampled at most while replicas catch up.
 	copyStep = time.Minute
-	// leastCopying is the shortest copying that is told: a price, whose brokers have hardly
-	// anything to copy, has as much for itself.
+	// leastCopying is the shortest catch-up or log recovery that is added to a fault. The sampled
+	// incident already contains about as much.
 	leastCopying = time.Second
+	// longPause is the shortest broker_pause after which catching up is simulated. The effect of
+	// shorter pauses depends on their exact length, so nothing may be added to them.
+	longPause = 2 * time.Minute
 )
 
-// copyBack lets brokers that return copy what was written without them. Kafka does not
-// throttle that by itself, so that it takes all that their machines, and those that they copy
-// from, have to spare. Brokers of a cluster are taken to be alike.
-func (d *day) copyBack() {
-	ends, _ := d.ends()
-	for i := range d.broken {
-		b := &d.broken[i]
-		if b.ends() >= ends || b.replaced != nil || b.kind == scenarios.BrokerPause { // who was frozen lacks a few seconds
-			continue
-		}
-		load := d.loadOf(b.brokers[0])
-		sources := slices.DeleteFunc(slices.Clone(load.brokers), func(x kafka.BrokerID) bool {
-			return slices.Contains(b.brokers, x) || isDown(d.broken, x, b.ends())
-		})
-		if len(sources) == 0 { // so that nobody has written anything
-			continue
-		}
-		missed := load.written(d.copiesFrom(b), b.ends().Add(load.machine.CleanLoad.Median))
-		if b.copies = load.copying(b, missed, len(sources), ends); b.copies < leastCopying {
-			b.copies = 0
-			continue
-		}
-		each, until := missed/b.copies.Seconds(), b.inSync()
-		taken := traffic{out: each * float64(len(b.brokers)) / float64(len(sources))}
-		if missed > float64(load.machine.PageCache) {
-			taken.read = taken.out
-		}
-		d.surges = append(d.surges,
-			surge{span{b.ends(), until}, b.brokers, traffic{in: each, written: each}, true},
-			surge{span{b.ends(), until}, sources, taken, true})
-	}
+// A catchUp is how long the returning replicas of one partition fetch until they are in sync.
+type catchUp struct {
+	partition int32
+	takes     time.Duration // reaches beyond the end of the run if they do not catch up
 }
 
-// copiesFrom is when the first record was written that a breakage's brokers lack: who has lost
-// its disks lacks the whole log.
-func (d *day) copiesFrom(b *breakage) sim.Time {
-	if b.kind != scenarios.DiskLoss {
-		return b.at
-	}
-	kept := time.Duration(0)
-	for i := range d.spec.Topics {
-		kept = max(kept, d.spec.Topics[i].Config.RetentionTime)
-	}
-	return max(b.ends().Add(-kept), sim.Time(0).Add(-d.past))
+// catchesUp reports whether the brokers return and then have to fetch what they missed.
+func (b *breakage) catchesUp() bool {
+	return b.away != scenarios.Forever && (b.kind != scenarios.BrokerPause || b.away >= longPause || b.replaced != nil)
 }
 
-// copying is how long it takes to copy so many bytes to each of a breakage's brokers; Forever:
-// longer than the load lasts.
-func (l *meanLoad) copying(b *breakage, left float64, sources int, ends sim.Time) time.Duration {
-	returned, source, most := newCredit(l.machine), newCredit(l.machine), math.Inf(1)
-	if l.fleet > 0 {
-		most = float64(l.fleet)
+// losesLogs reports whether the brokers return with empty disks.
+func (b *breakage) losesLogs() bool { return b.replaced != nil || b.kind == scenarios.DiskLoss }
+
+// catchUpFrom returns the catch-up times of the partitions from p on.
+func (b *breakage) catchUpFrom(p int32) []catchUp {
+	i, _ := slices.BinarySearchFunc(b.catchUps, p, func(c catchUp, p int32) int { return cmp.Compare(c.partition, p) })
+	return b.catchUps[i:]
+}
+
+// lacksIn is how long after the fault the replicas of the partitions from first to end-1 are all in sync again.
+func (b *breakage) lacksIn(first, end int32) time.Duration {
+	if b.away == scenarios.Forever {
+		return scenarios.Forever
 	}
-	each := float64(len(b.brokers)) / float64(sources) // that copy from one
-	fromDisk := left > float64(l.machine.PageCache)
-	for at := b.ends(); at < ends; at = at.Add(copyStep) {
-		usual := l.at(at, sources)
-		own := returned.room(&traffic{in: usual.in, written: usual.written}, l.machine, copyStep.Seconds())
-		theirs := source.room(&usual, l.machine, copyStep.Seconds())
-		rate := min(own.in, own.written, theirs.out/each, most)
-		if fromDisk {
-			rate = min(rate, theirs.read/each)
+	longest := time.Duration(0)
+	for _, c := range b.catchUpFrom(first) {
+		if c.partition >= end {
+			break
 		}
-		if rate*copyStep.Seconds() >= left {
-			return at.Add(time.Duration(left / rate * float64(time.Second))).Sub(b.ends())
-		}
-		left -= max(rate, 0) * copyStep.Seconds()
-		returned.spend(&traffic{in: usual.in + rate, written: usual.written + rate}, l.machine, copyStep.Seconds())
-		usual.out += rate * each
-		source.spend(&usual, l.machine, copyStep.Seconds())
+		longest = max(longest, c.takes)
 	}
-	return scenarios.Forever
+	return b.away + b.recovery + longest
+}
+
+// fetchesFrom is when the brokers of a breakage begin to fetch again.
+func (c *cluster) fetchesFrom(b *breakage) sim.Time {
+	if b.kind == scenarios.BrokerPause && b.replaced == nil {
+		return b.ends()
+	}
+	return b.recovered().Add(c.nodes[b.brokers[0]-1].Hardware.CleanLoad.Median)
+}
+
+// outagesAt returns for each broker, from 1, the breakage that keeps it from fetching at a time, or nil.
+func (h *haulage) outagesAt(at sim.Time) []*breakage {
+	all := make([]*breakage, len(h.carrier))
+	for i := range h.broken {
+		if b := &h.broken[i]; b.at <= at && at < h.cluster.fetchesFrom(b) {
+			for _, x := range b.brokers {
+				all[x] = b
+			}
+		}
+	}
+	return all
+}
+
+// missedBy returns the partitions of which the returning brokers of a job have to fetch something.
+func (h *haulage) missedBy(j *job) (transits []transit) {
+	b := j.returns
+	written := h.byPartition(func(s *stream) float64 { return s.records(b.at, h.now) })
+	before := h.outagesAt(h.now - 1)
+	var hosted []int32
+	for _, x := range b.brokers {
+		hosted = append(hosted, h.carrier[x].hosts...)
+	}
+	slices.Sort(hosted)
+	most := 0.0 // seconds that the backlog takes at the brokers' spare bandwidth
+	for _, p := range slices.Compact(hosted) {
+		lacks := h.logSize(p)
+		if !b.losesLogs() {
+			lacks = min(lacks, written[p]*h.writableShare(p, b, before))
+		}
+		t := transit{shift: shift{partition: p, to: h.placed[p]}}
+		for _, x := range t.to {
+			switch earlier := h.lag(p, x); {
+			case !slices.Contains(b.brokers, x):
+				t.from = append(t.from, x)
+			case earlier != nil: // the broker failed again while it was catching up
+				earlier.lacks = max(earlier.lacks, lacks)
+			default:
+				t.copies = append(t.copies, newCopy{broker: x, lacks: lacks})
+			}
+		}
+		hasSource := slices.ContainsFunc(t.to, func(x kafka.BrokerID) bool { return !slices.Contains(b.brokers, x) && h.isInSync(p, x) })
+		if lacks >= 1 && len(t.copies) > 0 && hasSource {
+			transits = append(transits, t)
+			most += lacks / h.spare(t.copies[0].broker)
+		}
+	}
+	if j.fault == nil && most < leastCopying.Seconds() {
+		return nil
+	}
+	return transits
+}
+
+// writableShare is the share of a breakage during which a partition had enough replicas to accept writes.
+func (h *haulage) writableShare(p int32, b *breakage, outages []*breakage) float64 {
+	up, since := 0, b.at
+	for _, x := range h.placed[p] {
+		if outages[x] == nil {
+			up++
+		} else {
+			since = max(since, outages[x].at)
+		}
+	}
+	if h.acceptsWrites(p, up) {
+		return 1
+	}
+	return float64(since-b.at) / float64(h.now-b.at)
+}
+
+// acceptsWrites reports whether so many in-sync replicas are enough for some producer of a partition.
+func (d *day) acceptsWrites(p int32, inSync int) bool {
+	topic, _ := d.cluster.topicOf(p)
+	return inSync >= d.spec.Topics[topic].EffectiveMinISR() ||
+		inSync > 0 && slices.ContainsFunc(d.byTopic[topic], func(i int) bool { return d.streams[i].config.Acks != scenarios.AcksAll })
+}
+
+// leaderReturns reports whether a partition without a leader waits for a replica that will return with its log.
+func (h *haulage) leaderReturns(p int32) bool {
+	topic, _ := h.cluster.topicOf(p)
+	return !h.spec.Topics[topic].Config.UncleanElection && slices.ContainsFunc(h.placed[p], func(x kafka.BrokerID) bool {
+		b := h.load.outages[x]
+		return h.lag(p, x) == nil && (b == nil || b.away != scenarios.Forever && !b.losesLogs())
+	})
+}
+
+// recordCatchUp stores in a job's breakage how long each partition took, when the job has finished or the load has ended.
+func (h *haulage) recordCatchUp(j *job) {
+	b := j.returns
+	_, last := h.ends()
+	b.copies, b.catchUps = 0, nil
+	for i := range j.transits {
+		t := &j.transits[i]
+		if takes := min(t.at, last.Add(settles)).Sub(j.at); takes >= leastCopying {
+			b.catchUps, b.copies = append(b.catchUps, catchUp{t.partition, takes}), max(b.copies, takes)
+		}
+	}
+	if j.open > 0 {
+		b.copies = scenarios.Forever
+	}
 }

@@ -19,33 +19,33 @@ import (
 // A day is one replication.
 type day struct {
 	*plan
-	streams  []stream // the plan's, with what this replication drops
-	ctx      context.Context
-	market   *price.Market
-	seed     uint64
-	cluster  cluster
-	draws    rng.Stream // of incidents
-	price    int        // which simulated one the first has, from 1; 0: a drawn one
-	writers  []writer   // the plan's, with what they do
-	waits    []unanswered
-	unsent   [][]unanswered // by group: of the copies that it writes
-	topics   []tally.Topic
-	groups   []*readers
-	nodes    *nodes.Pools // that their members run on
-	alike    []*readers   // groups that always kept up, each another way
-	troubles [][]trouble  // by group
-	fencings float64
-	lost     []lostRecords // by producer
-	amiss    []amiss
-	first    *Drawn
-	broken   []breakage
-	deserted []desertion
-	surges   []surge
-	served   served
-	strained []strain
-	work     tally.Operations
-	warnings []string
-	scraper  *scraper // nil: nobody scrapes
+	streams    []stream // the plan's, with what this replication drops
+	ctx        context.Context
+	market     *price.Market
+	seed       uint64
+	cluster    cluster
+	draws      rng.Stream // of incidents
+	price      int        // which simulated one the first has, from 1; 0: a drawn one
+	writers    []writer   // the plan's, with what they do
+	waits      []unanswered
+	unsent     [][]unanswered // by group: of the copies that it writes
+	topics     []tally.Topic
+	groups     []*readers
+	nodes      *nodes.Pools // that their members run on
+	alike      []*readers   // groups that always kept up, each another way
+	troubles   [][]trouble  // by group
+	fencings   float64
+	lost       []lostRecords // by producer
+	amiss      []amiss
+	first      *Drawn
+	broken     []breakage
+	deserted   []desertion
+	surges     []surge
+	served     served
+	contention [][contentionKinds]contention // by topic; nil if no replica had to catch up
+	work       tally.Operations
+	warnings   []string
+	scraper    *scraper // nil: nobody scrapes
 }
 
 // lostRecords are what incidents did to a producer's records, and how many acknowledged ones they can cost at most.
@@ -71,7 +71,6 @@ func (p *plan) newDay(ctx context.Context, market *price.Market, seed uint64) *d
 // breakBrokers lets the brokers' faults happen.
 func (d *day) breakBrokers() error {
 	d.findTargets()
-	d.copyBack()
 	for _, x := range incidents(d.broken, &d.cluster) {
 		if err := d.meet(&x); err != nil {
 			return err
@@ -90,9 +89,8 @@ func (d *day) breakBrokers() error {
 func (d *day) findTargets() {
 	find := func(full []breakage) {
 		targets := rng.New(d.seed, "faults", "random targets")
-		if d.broken, d.warnings = breakages(d.spec, &d.cluster, full, &targets); d.spec.MovesData() {
-			d.moveData()
-		}
+		d.broken, d.warnings = d.breakages(full, &targets)
+		d.moveData()
 	}
 	find(nil)
 	if len(d.cluster.shifts) > 0 && len(d.broken) > 0 {
@@ -120,13 +118,15 @@ func (d *day) meet(x *incident) error {
 	d.cluster.at(at)
 	draw := d.draw()
 	classes, numbers := x.classes(&d.cluster)
-	faults, brokers := x.faults(numbers)
 	told := false
 	for len(classes) > 0 {
 		topic, n := classes[0].topic, 1
 		for n < len(classes) && classes[n].topic == topic {
 			n++
 		}
+		first := int32(d.cluster.first[topic])
+		end := first + int32(d.spec.Topics[topic].Partitions)
+		faults, brokers := x.faults(numbers, first, end)
 		ask := price.Incident{Topic: topic, Faults: faults, Brokers: brokers, Rate: d.rateOf(topic, at), Kept: min(d.past+at.Sub(0), d.spec.Topics[topic].Config.RetentionTime), Rack: x.rack(&d.cluster)}
 		ask.Classes, ask.Led = d.hit(classes[:n])
 		if d.first == nil {
@@ -143,13 +143,16 @@ func (d *day) meet(x *incident) error {
 			}
 			hit := 0
 			for i := range x.breakages {
-				hit += len(x.breakages[i].brokers)
+				if x.firstOn(i) == i {
+					hit += len(x.breakages[i].brokers)
+				}
 			}
 			d.fencings += float64(fencings) * float64(hit) / float64(max(1, brokers))
 			told = true
 		}
 		for i := range outcomes {
 			d.risk(x, &classes[i])
+			classes[i].early = x.early(&d.cluster, classes[i].partitions, first, end)
 			d.suffer(at, &classes[i], &outcomes[i], d.elsewhere(classes[:n], outcomes, i), draw)
 		}
 		d.waitBehind(at, classes[:n], outcomes)
@@ -199,6 +202,10 @@ func (d *day) elsewhere(classes []hitClass, outcomes []price.Outcome, one int) t
 func (d *day) suffer(at sim.Time, class *hitClass, o *price.Outcome, elsewhere time.Duration, draw int) {
 	t, n := &d.topics[class.topic], float64(len(class.partitions))
 	ends, last := d.ends()
+	slowest := o.UnderReplicated
+	if o.Leaderless >= last.Sub(at) {
+		t.Unelected = max(t.Unelected, last.Sub(at))
+	}
 	for _, x := range []struct {
 		lasts *time.Duration
 		after time.Duration
@@ -207,7 +214,6 @@ func (d *day) suffer(at sim.Time, class *hitClass, o *price.Outcome, elsewhere t
 	}
 	o.Writes.To = min(o.Writes.To, last.Sub(at)+1) // and records wait beyond the end
 	t.Leaderless += times(o.Leaderless, n)
-	t.UnderReplicated += times(o.UnderReplicated, n)
 	t.UnderMinISR += times(o.UnderMinISR, n)
 	t.Unavailable += times(o.Unavailable, n)
 	if o.Failover > 0 {
@@ -217,30 +223,35 @@ func (d *day) suffer(at sim.Time, class *hitClass, o *price.Outcome, elsewhere t
 	t.Unclean += whole(o.Unclean * n)
 	t.Shrinks += whole(o.Shrinks * n)
 	t.Expands += whole(o.Expands * n)
-	d.note(at, len(class.partitions), o)
+	d.note(tally.LineLeaderless, at, o.Leaderless, len(class.partitions))
+	d.note(d.places.UnderMinISR(), at.Add(o.Shrunk), o.UnderMinISR, len(class.partitions))
 	around := sim.Never
 	if len(class.partitions) < d.spec.Topics[class.topic].Partitions && o.Leaderless > 0 {
 		session := d.spec.Clusters[d.spec.Topics[class.topic].Cluster].Config.SessionTimeout
 		around = at.Add(max(o.Writes.From+session+hears, min(o.Writes.To, ends.Sub(at))-o.Leaderless+session+hears, elsewhere))
 	}
-	for _, p := range class.partitions {
+	for i, p := range class.partitions {
+		own := o
+		if class.early != nil && slowest != scenarios.Forever {
+			own = new(*o)
+			own.UnderReplicated = min(o.UnderReplicated, max(slowest-class.early[i], o.UnderMinISR))
+		}
+		t.UnderReplicated += own.UnderReplicated
+		d.note(tally.LineUnderReplicated, at.Add(o.Shrunk), own.UnderReplicated, 1)
 		t.Stall = max(t.Stall, d.wait(p, span{at.Add(o.Writes.From), at.Add(o.Writes.To)}, around))
 		tail := float64(o.Tail.Draw(d.draws.Float64()))
 		d.lose(p, class.kept, at, at.Add(max(0, o.UnderReplicated-o.Leaderless)), lostRecords{acked: o.LostAcked + tail, truncated: o.Truncated + tail, phantom: o.Phantom, written: o.Duplicated})
-		d.withhold(p, at, o, draw)
+		d.withhold(p, at, own, draw)
 	}
 }
 
-// note counts the partitions of a class in the time lines.
-func (d *day) note(at sim.Time, partitions int, o *price.Outcome) {
-	for _, x := range []struct {
-		line        int
-		after, span time.Duration
-	}{{tally.LineLeaderless, 0, o.Leaderless}, {tally.LineUnderReplicated, o.Shrunk, o.UnderReplicated}, {d.places.UnderMinISR(), o.Shrunk, o.UnderMinISR}} {
-		if x.span > 0 {
-			from := at.Add(x.after)
-			d.amiss = append(d.amiss, amiss{x.line, from, from.Add(x.span), partitions})
-		}
+// note counts partitions in a time line for a while.
+func (d *day) note(line int, from sim.Time, lasts time.Duration, partitions int) {
+	x := amiss{line, from, from.Add(lasts), partitions}
+	if n := len(d.amiss); n > 0 && d.amiss[n-1].line == line && d.amiss[n-1].from == from && d.amiss[n-1].to == x.to {
+		d.amiss[n-1].partitions += partitions
+	} else if lasts > 0 {
+		d.amiss = append(d.amiss, x)
 	}
 }
 

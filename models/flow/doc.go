@@ -26,11 +26,13 @@
 // Between 2 and 3, services.go takes the services around Kafka through the day (services/lapse): they hear for how long
 // writes wait, and say what they have published and how fast members work that call them.
 //
-// moving.go lets replicas be copied to other brokers, by what machines can spare and throttles allow; shifts.go has where
+// moving.go simulates all replicas that catch up, partition by partition: those of reassignments, and those of brokers that
+// return (copying.go) after their log recovery (recovery.go). bandwidth.go divides what machines, fetchers and throttles
+// allow among them, and contention.go adds the latency that this causes for clients. shifts.go has where
 // partitions stand from then on, and disks.go how large logs are, and when a disk is full.
 //
-// What a broker carries beside the load is a surge: copying.go makes one for each that returns
-// and copies what it has missed, archive.go for readers that are further behind than the memory
+// What a broker carries beside the load is a surge: bandwidth.go makes those of replicas that
+// catch up, archive.go for readers that are further behind than the memory
 // of their brokers goes back. credit.go is what a machine has saved for bursts. quota.go is how many records a second
 // quotas let through: quota_writers.go holds producers to that before any day begins, quota_readers.go a group step by step.
 //

@@ -57,7 +57,8 @@ type hitClass struct {
 	topic      int
 	class      price.Class
 	partitions []int32
-	kept       []bool // by stream: whose acknowledged records the incident cannot take
+	kept       []bool          // by stream: whose acknowledged records the incident cannot take
+	early      []time.Duration // by partition: how much sooner than the topic's last it is back in sync; nil if none is
 }
 
 // classes sorts the partitions that an incident hits. The brokers of one breakage are one
@@ -142,26 +143,80 @@ func classOf(marks, first []int, apart bool) price.Class {
 	return price.Class(class)
 }
 
-// faults are the incident's as a price takes them.
-func (x *incident) faults(numbers []int) (faults []scenarios.Fault, brokers int) {
-	for i := range x.breakages {
-		b := &x.breakages[i]
-		for range numbers[i] {
+// faults returns the incident as the batch model simulates it for the partitions from first to end-1. A broker
+// that recovers its logs or catches up is not in sync, so it counts as down until then.
+func (x *incident) faults(numbers []int, first, end int32) (faults []scenarios.Fault, brokers int) {
+	latest := make([][]int, len(x.breakages)) // by breakage: the latest fault on each of its brokers
+	add := func(i, n int) {
+		for range n {
 			brokers++
-			faults = append(faults, x.faultOf(b, b.kind, scenarios.Target{Kind: scenarios.TargetBroker, Node: brokers}))
+			latest[i] = append(latest[i], len(faults))
+			faults = append(faults, x.faultOf(i, x.breakages[i].kind, scenarios.Target{Kind: scenarios.TargetBroker, Node: brokers}, first, end))
 		}
-		for _, v := range b.voters {
-			faults = append(faults, x.faultOf(b, scenarios.ControllerCrash, scenarios.Target{Kind: scenarios.TargetController, Node: v}))
+	}
+	for i := range x.breakages {
+		add(i, numbers[i])
+		for _, v := range x.breakages[i].voters {
+			faults = append(faults, x.faultOf(i, scenarios.ControllerCrash, scenarios.Target{Kind: scenarios.TargetController, Node: v}, 0, 0))
 		}
 	}
 	// Of many that break alike, the others are there for clients that ask any broker and find a dead one.
 	for i := range x.breakages {
-		for range len(x.breakages[i].brokers) - numbers[i] {
-			brokers++
-			faults = append(faults, x.faultOf(&x.breakages[i], x.breakages[i].kind, scenarios.Target{Kind: scenarios.TargetBroker, Node: brokers}))
+		if x.firstOn(i) == i {
+			add(i, len(x.breakages[i].brokers)-numbers[i])
+		}
+	}
+	for i := range x.breakages {
+		same := x.firstOn(i)
+		for k := 0; same != i && k < len(latest[same]); k++ {
+			before := &faults[latest[same][k]]
+			if again := x.faultOf(i, x.breakages[i].kind, before.Target, first, end); !extend(before, &again) {
+				latest[same][k], faults = len(faults), append(faults, again)
+			}
 		}
 	}
 	return faults, brokers
+}
+
+// firstOn returns the first breakage that hits the same brokers as breakage i.
+func (x *incident) firstOn(i int) int {
+	return slices.IndexFunc(x.breakages, func(b breakage) bool { return slices.Equal(b.brokers, x.breakages[i].brokers) })
+}
+
+// extend merges a second fault of a broker into the first if the broker has not rejoined the ISR by
+// then, and reports whether it did.
+func extend(first, second *scenarios.Fault) bool {
+	if first.Duration != scenarios.Forever && second.At > first.At+first.Duration {
+		return false
+	}
+	if second.Duration == scenarios.Forever {
+		first.Duration = scenarios.Forever
+	} else {
+		first.Duration = max(first.Duration, second.At+second.Duration-first.At)
+	}
+	if second.Kind == scenarios.DiskLoss {
+		first.Kind = second.Kind
+	}
+	return true
+}
+
+// early returns how much sooner each of some partitions is back in sync than the last of the partitions
+// from first to end-1; nil if no replica has to catch up.
+func (x *incident) early(c *cluster, partitions []int32, first, end int32) []time.Duration {
+	var early []time.Duration
+	if !slices.ContainsFunc(x.breakages, func(b breakage) bool { return len(b.catchUps) > 0 }) {
+		return nil
+	}
+	for _, p := range partitions {
+		var own, slowest sim.Time
+		for i := range x.breakages {
+			if b := &x.breakages[i]; b.hitsAnyOf(c.placed[p]) {
+				own, slowest = max(own, b.at.Add(b.lacksIn(p, p+1))), max(slowest, b.at.Add(b.lacksIn(first, end)))
+			}
+		}
+		early = append(early, slowest.Sub(own))
+	}
+	return early
 }
 
 // rack is where the first broker that breaks stands.
@@ -172,14 +227,17 @@ func (x *incident) rack(c *cluster) string {
 	return ""
 }
 
-// faultOf is what a breakage does to one node. A lost rack is lost machines. Who copies what it
-// has missed is not in sync, and as good as away: a price has hardly anything to copy.
-func (x *incident) faultOf(b *breakage, kind scenarios.FaultKind, target scenarios.Target) scenarios.Fault {
+// faultOf is what breakage i does to one node. A lost rack is lost machines.
+func (x *incident) faultOf(i int, kind scenarios.FaultKind, target scenarios.Target, first, end int32) scenarios.Fault {
 	if kind == scenarios.RackLoss {
 		kind = scenarios.MachineLoss
 	}
+	b := &x.breakages[i]
 	f := *b.fault
 	f.Drawn, f.Move = false, nil // it costs the same
-	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.breakages[0].at), b.lacks(), 0, target
+	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.breakages[0].at), b.lacksIn(first, end), 0, target
+	if kind == scenarios.ControllerCrash { // a controller does not wait for the logs of its broker
+		f.Duration = b.away
+	}
 	return f
 }

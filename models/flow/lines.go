@@ -148,10 +148,10 @@ func (d *day) surgeLines(lines []result.Series) {
 			if share <= 0 {
 				continue
 			}
-			for _, b := range s.brokers {
-				lines[d.places.Broker(int(b)-1, tally.LineIn)].Values[k] += share * s.each.in
-				lines[d.places.Broker(int(b)-1, tally.LineOut)].Values[k] += share * s.each.out
-				lines[d.places.Broker(int(b)-1, tally.LineWritten)].Values[k] += share * s.each.written
+			for n, b := range s.brokers {
+				lines[d.places.Broker(int(b)-1, tally.LineIn)].Values[k] += share * s.on(n).in
+				lines[d.places.Broker(int(b)-1, tally.LineOut)].Values[k] += share * s.on(n).out
+				lines[d.places.Broker(int(b)-1, tally.LineWritten)].Values[k] += share * s.on(n).written
 			}
 		}
 	}

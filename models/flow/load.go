@@ -6,14 +6,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A meanLoad is what the brokers of a cluster carry, on average over them.
 type meanLoad struct {
 	machine *scenarios.Hardware
 	brokers []kafka.BrokerID
-	fleet   unit.ByteRate // as fast as a broker copies in practice; 0: not known
 	parts   []loadPart
 	rereads []surge // from their disks, which take the place of the oldest pages in memory as writes do
 }
@@ -30,7 +28,7 @@ func (d *day) loadOf(broker kafka.BrokerID) meanLoad {
 	which := 0
 	for c := range d.spec.Clusters {
 		if of := d.cluster.brokersOf(c); slices.Contains(of, broker) {
-			which, l.brokers, l.fleet = c, of, d.spec.Clusters[c].CopyRate()
+			which, l.brokers = c, of
 		}
 	}
 	readers := d.readersOf()

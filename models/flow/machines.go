@@ -33,7 +33,7 @@ func (d *day) watches() []watch {
 	ends, _ := d.ends()
 	cuts := []sim.Time{0, ends}
 	for i := range d.broken {
-		cuts = append(cuts, min(d.broken[i].at, ends), min(d.broken[i].ends(), ends))
+		cuts = append(cuts, min(d.broken[i].at, ends), min(d.broken[i].recovered(), ends))
 	}
 	for i := range d.surges {
 		cuts = append(cuts, min(d.surges[i].from, ends), min(d.surges[i].to, ends))
@@ -84,7 +84,7 @@ func (d *day) present(at sim.Time) []presence {
 			continue
 		}
 		is := copying
-		if at < b.ends() {
+		if at < b.recovered() {
 			is = away
 		}
 		for _, x := range b.brokers {
@@ -198,7 +198,16 @@ type surge struct {
 	span
 	brokers []kafka.BrokerID
 	each    traffic
-	fills   bool // it takes what is free, on average
+	by      []traffic // in the order of brokers, in place of each; negative where replicas fall behind
+	fills   bool      // it takes what is free, on average
+}
+
+// on returns the traffic of the surge's i-th broker.
+func (s *surge) on(i int) *traffic {
+	if s.by != nil {
+		return &s.by[i]
+	}
+	return &s.each
 }
 
 // extra is what surges bring each broker at a time; nil: nothing.
@@ -212,8 +221,8 @@ func (d *day) extra(at sim.Time) (all []traffic, fills bool) {
 			all = make([]traffic, len(d.cluster.hosts))
 		}
 		fills = fills || s.fills
-		for _, b := range s.brokers {
-			all[b-1].add(&s.each)
+		for k, b := range s.brokers {
+			all[b-1].add(s.on(k))
 		}
 	}
 	return all, fills
@@ -247,6 +256,7 @@ func (d *day) brokers(s *tally.Sheet, watches []watch) {
 				t := w.traffic(b, x.bytes)
 				if w.extra != nil {
 					t.add(&w.extra[b])
+					t.in, t.out, t.written = max(0, t.in), max(0, t.out), max(0, t.written)
 				}
 				s.Brokers[b].In.Add(int64(t.in), uint64(x.lasts+1))
 				s.Brokers[b].Out.Add(int64(t.out), uint64(x.lasts+1))

@@ -27,7 +27,8 @@ func machinesOf(t *testing.T, text string, sets ...string) *day {
 }
 
 // TestWhoReturnsCopies is what a broker lacks over what is free: 20 MB/s for so long, and 5 s to
-// start, at 100 - 20 MB/s. What its sources no longer have in memory they read from disks.
+// start, at 100 - 20 MB/s. The page cache takes 15 % of its size at once: 7.9 GB of 49 GiB, 1.6 GB of
+// 10 GiB. What its sources no longer have in memory they read from disks.
 func TestWhoReturnsCopies(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -37,23 +38,26 @@ func TestWhoReturnsCopies(t *testing.T) {
 		takes   time.Duration
 		andRead bool
 	}{
-		{"one broker", breakage{away: 10 * time.Minute, brokers: []kafka.BrokerID{2}}, nil, 605 * time.Second / 4, false},
-		{"after half an hour with 10 GiB of memory", breakage{away: 30 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.hardware.page_cache", "10 GiB"}, 1805 * time.Second / 4, true},
-		{"one without its disks, after three hours", breakage{kind: scenarios.DiskLoss, away: time.Hour, brokers: []kafka.BrokerID{2}}, nil, 3 * time.Hour / 4, true},
+		{"one broker", breakage{away: 10 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.config.num.replica.fetchers", "8"}, (12100 - 7900) * time.Second / 80, false},
+		{"after half an hour with 10 GiB of memory", breakage{away: 30 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.hardware.page_cache", "10 GiB"}, (36100 - 1600) * time.Second / 80, true},
+		{"one without its disks, after three hours", breakage{kind: scenarios.DiskLoss, away: time.Hour, brokers: []kafka.BrokerID{2}}, nil, (216100 - 7900) * time.Second / 80, true},
 		{"a moment", breakage{away: 2 * time.Second, brokers: []kafka.BrokerID{2}}, []string{"producers.p.rate", "100/s"}, 0, false},
-		// With five brokers away, the last one sends all that they lack: 5 x 20 MB/s, and 40 more to
-		// readers and as new copies go, of 200.
-		{"all but one", breakage{away: 10 * time.Minute, brokers: []kafka.BrokerID{1, 2, 3, 4, 5}}, []string{"cluster.hardware.network", "200 MB/s"}, 605 * time.Second * 100 / 80, false},
+		// Of three brokers the last one sends the 2 x 40 MB/s that the others missed. Its network has 200 MB/s,
+		// less 40 for consumers and 80 for new records.
+		{
+			"all but one", breakage{away: 10 * time.Minute, brokers: []kafka.BrokerID{1, 2}},
+			[]string{"cluster.brokers", "3", "cluster.hardware.network", "200 MB/s", "cluster.config.num.replica.fetchers", "8"}, 605 * time.Second * 80 / 80, false,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := machinesOf(t, sixMachines, c.sets...)
 			c.fault.at = 2 * 3600e9
 			d.broken = []breakage{c.fault}
-			d.copyBack()
+			d.moveData()
 			if got := d.broken[0].copies; !near(got, c.takes, c.takes/50+time.Second) {
 				t.Errorf("it copies for %v, want %v", got, c.takes)
 			}
-			reads := slices.ContainsFunc(d.surges, func(s surge) bool { return s.each.read > 0 })
+			reads := slices.ContainsFunc(d.surges, func(s surge) bool { return slices.ContainsFunc(s.by, func(t traffic) bool { return t.read > 0 }) })
 			if reads != c.andRead {
 				t.Errorf("others read from their disks: %t, want %t", reads, c.andRead)
 			}
@@ -136,7 +140,7 @@ func TestALostRackTakesAllItsBrokers(t *testing.T) {
 	lost := breakage{kind: scenarios.RackLoss, away: time.Minute, brokers: []kafka.BrokerID{1, 4}, fault: new(scenarios.Fault)}
 	x := incident{[]breakage{lost}}
 	_, numbers := x.classes(&d.cluster)
-	if faults, brokers := x.faults(numbers); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
+	if faults, brokers := x.faults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
 		t.Errorf("a partition stands on %d of them, and %d die by %d faults; want 1, 2 and 2", numbers[0], brokers, len(faults))
 	}
 }

@@ -2,26 +2,30 @@ package flow
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/reports/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A job is a fault that moves data.
+// A job is a reassignment, or the catch-up of brokers that return after a fault.
 type job struct {
-	fault    *scenarios.Fault
-	task     int // in the day's Operations.Moves
+	fault    *scenarios.Fault // the reassignment or replacement; nil for brokers that return by themselves
+	task     int              // index in Operations.Moves, if there is a fault
 	at       sim.Time
-	replaces *breakage // nil: it reassigns
-	transits []transit
-	open     int // of them
+	returns  *breakage // nil for a reassignment
+	transits []transit // in the order of partitions
+	open     int       // transits that have not finished
 	begun    bool
+	started  sim.Time // later than at if the job had to wait for another one
+}
+
+// isThrottled reports whether the job has a replication throttle.
+func (j *job) isThrottled() bool {
+	return j.fault != nil && j.fault.Move.Throttle != scenarios.Unthrottled
 }
 
 // A transit is a partition that is copied to some brokers.
@@ -33,51 +37,43 @@ type transit struct {
 // A newCopy is a replica that catches up.
 type newCopy struct {
 	broker      kafka.BrokerID
-	source      kafka.BrokerID // in this step; NoBroker: nobody
+	source      kafka.BrokerID // the leader in this step; NoBroker if there is none
 	line        *line
-	lacks, gets float64 // bytes, and bytes a second in this step
+	fetcher     *fetcher
+	cold        bool    // the source reads from disk in this step
+	lacks, gets float64 // bytes, and bytes/s in this step including new records
 }
 
-// A line is the fetchers of one broker for one leader.
-type line struct {
-	rate, room float64 // bytes a second that they can fetch, and still can in this step
-	copies     int     // that would take more
-	step       int     // the last one in which some copy used it
-}
-
-// A haulage is the moves of one cluster as they go on: each new replica gets an even share of what its broker and its
-// leader can spare and their throttles allow.
+// A haulage simulates all replicas of one cluster that catch up, in steps. Each gets an even share
+// of what its broker, its leader, its fetcher and the throttles allow.
 type haulage struct {
 	*day
+	which   int // the cluster
+	brokers []kafka.BrokerID
 	jobs    []job
-	load    meanLoad
 	now     sim.Time
 	step    int
-	placed  [][]kafka.BrokerID          // as they stand by now
+	placed  [][]kafka.BrokerID          // by partition, as of now
+	lagging [][]*newCopy                // by partition: the replicas that are catching up
 	lines   map[[2]kafka.BrokerID]*line // by leader and follower
-	carrier []carrier                   // by broker of the day, from 1
+	carrier []carrier                   // by broker of the scenario, from 1
+	load    clusterLoad
+	demands []demand // of this step
+	busy    span     // the period whose traffic carrier.moved holds
 }
 
-// A carrier is a broker that sends and gets copies.
-type carrier struct {
-	credit
-	throttle       float64
-	cold           bool    // it sends more than its page cache holds
-	out, in        float64 // what it may still send and get in it
-	sends, fetches int     // copies that would take more
-	peers          int     // with which it copies in this step
-	now, moved     traffic // bytes a second in this step, and bytes since it began
-	busy           span
-}
-
-// moveData lets all moves go on until they are through or the load ends, beside the faults that are known.
+// moveData simulates reassignments and the catch-up of returning brokers until they finish or the load ends.
 func (d *day) moveData() {
 	d.cluster.at(-1)
-	d.cluster.shifts, d.surges, d.strained, d.work.Moves = nil, nil, nil, nil
+	d.cluster.shifts, d.surges, d.contention, d.work.Moves = nil, nil, nil, nil
 	for which := range d.spec.Clusters {
-		h := haulage{day: d, jobs: d.jobsOf(which), load: d.loadOf(kafka.BrokerID(d.cluster.before[which] + 1)), carrier: make([]carrier, len(d.cluster.nodes)+1)}
-		h.lines, h.placed = make(map[[2]kafka.BrokerID]*line), slices.Clone(d.cluster.placed)
-		for _, b := range h.load.brokers {
+		h := haulage{day: d, which: which, brokers: d.cluster.brokersOf(which), jobs: d.jobsOf(which)}
+		if len(h.jobs) == 0 {
+			continue
+		}
+		h.lines, h.carrier = make(map[[2]kafka.BrokerID]*line), make([]carrier, len(d.cluster.nodes)+1)
+		h.placed, h.lagging = slices.Clone(d.cluster.placed), make([][]*newCopy, len(d.cluster.placed))
+		for _, b := range h.brokers {
 			h.carrier[b].credit = newCredit(d.cluster.nodes[b-1].Hardware)
 		}
 		h.run()
@@ -85,8 +81,27 @@ func (d *day) moveData() {
 	slices.SortStableFunc(d.cluster.shifts, func(a, b shift) int { return cmp.Compare(a.at, b.at) })
 }
 
-// jobsOf are the moves of a cluster, in the order of time.
+// jobsOf returns the jobs of a cluster in the order of time.
 func (d *day) jobsOf(which int) (jobs []job) {
+	if d.spec.MovesData() {
+		jobs = d.reassignments(which)
+	}
+	for i := range d.broken {
+		if b := &d.broken[i]; b.catchesUp() && d.cluster.clusterOf(b.brokers[0]) == which {
+			jobs = append(jobs, job{fault: b.replaced, at: d.cluster.fetchesFrom(b), returns: b})
+		}
+	}
+	slices.SortStableFunc(jobs, func(a, b job) int { return cmp.Compare(a.at, b.at) })
+	for i := range jobs {
+		if jobs[i].fault != nil {
+			jobs[i].task, d.work.Moves = len(d.work.Moves), append(d.work.Moves, tally.TaskOf(jobs[i].fault))
+		}
+	}
+	return jobs
+}
+
+// reassignments returns the jobs that move partitions of a cluster to other brokers.
+func (d *day) reassignments(which int) (jobs []job) {
 	c, before := &d.cluster, kafka.BrokerID(d.cluster.before[which])
 	renumbered := func(brokers []kafka.BrokerID, by kafka.BrokerID) (other []kafka.BrokerID) {
 		for _, b := range brokers {
@@ -108,62 +123,73 @@ func (d *day) jobsOf(which int) (jobs []job) {
 		}
 		jobs = append(jobs, j)
 	}
-	for i := range d.broken {
-		if b := &d.broken[i]; b.replaced != nil && c.clusterOf(b.brokers[0]) == which {
-			jobs, b.copies = append(jobs, job{fault: b.replaced, at: b.ends().Add(c.nodes[b.brokers[0]-1].Hardware.CleanLoad.Median), replaces: b}), scenarios.Forever
-		}
-	}
-	slices.SortStableFunc(jobs, func(a, b job) int { return cmp.Compare(a.at, b.at) })
-	for i := range jobs {
-		jobs[i].task, d.work.Moves = len(d.work.Moves), append(d.work.Moves, tally.TaskOf(jobs[i].fault))
-	}
 	return jobs
 }
 
-// run goes through time in steps: to the next end of a copy, but no shorter than a share of the time that the move has taken.
+// run advances to the next instant at which a replica catches up, but by at least a fixed share of
+// the time that the youngest job has taken so far.
 func (h *haulage) run() {
-	const steps, shortestStep = 200, 100 * time.Millisecond
-	for ends, _ := h.ends(); len(h.jobs) > 0 && h.now < ends; {
-		h.now = max(h.now, h.jobs[0].at)
-		logs, next := h.logs(h.now, meanLog), h.nextChange(ends)
-		for i := range h.jobs {
-			if j := &h.jobs[i]; j.at > h.now {
-				next = min(next, j.at)
-			} else if !j.begun && !h.waits(i) {
-				h.begin(j, logs)
-			}
+	const steps, shortestStep = 100, 100 * time.Millisecond
+	ends, _ := h.ends()
+	for len(h.jobs) > 0 && max(h.now, h.jobs[0].at) < ends {
+		if h.now < h.jobs[0].at {
+			h.idleUntil(h.jobs[0].at)
 		}
-		least := max(h.now.Sub(h.jobs[0].at)/steps, shortestStep)
-		inflow := h.inflow(h.now)
-		soonest := h.share(inflow, max(least, copyStep))
-		step := max(0, min(max(soonest, least), next.Sub(h.now)))
-		h.pass(step, inflow, logs)
-		h.jobs = slices.DeleteFunc(h.jobs, func(j job) bool { return j.begun && j.open == 0 })
-		if !slices.ContainsFunc(h.jobs, func(j job) bool { return j.begun }) {
-			h.rest()
+		if h.now >= h.load.until {
+			h.measureLoad()
+		}
+		next, youngest := h.beginJobs(h.load.until)
+		if h.jobs = slices.DeleteFunc(h.jobs, isFinished); slices.ContainsFunc(h.jobs, hasBegun) {
+			least := max(h.now.Sub(youngest)/steps, shortestStep)
+			soonest := h.share(min(max(least, copyStep), next.Sub(h.now)))
+			h.pass(min(max(soonest, least), next.Sub(h.now)))
+			h.jobs = slices.DeleteFunc(h.jobs, isFinished)
+		}
+		// Traffic is reported as the mean of periods that grow with the job.
+		if !slices.ContainsFunc(h.jobs, hasBegun) || h.busy.to.Sub(h.busy.from) > max(copyStep, h.now.Sub(youngest)/4) {
+			h.reportTraffic()
 		}
 	}
 	for i := range h.jobs {
-		for _, t := range h.jobs[i].transits {
-			if t.at == sim.Never && h.jobs[i].replaces == nil {
+		j := &h.jobs[i]
+		for _, t := range j.transits {
+			if t.at == sim.Never && j.returns == nil {
 				h.cluster.shifts = append(h.cluster.shifts, t.shift)
 			}
 		}
-	}
-	h.rest()
-}
-
-// nextChange is when a broker goes, returns or is in sync next, if that is before some instant.
-func (h *haulage) nextChange(before sim.Time) sim.Time {
-	for i := range h.broken {
-		b := &h.broken[i]
-		for _, at := range []sim.Time{b.at, b.ends(), b.inSync()} {
-			if at > h.now {
-				before = min(before, at)
-			}
+		if j.returns != nil && j.begun {
+			h.recordCatchUp(j)
 		}
 	}
-	return before
+	h.reportTraffic()
+}
+
+// idleUntil skips a time without any job, in which the disks write their dirty pages.
+func (h *haulage) idleUntil(at sim.Time) {
+	h.now = at
+	for _, b := range h.brokers {
+		h.carrier[b].dirty = 0
+	}
+}
+
+func hasBegun(j job) bool { return j.begun }
+
+func isFinished(j job) bool { return j.begun && j.open == 0 }
+
+// beginJobs begins the jobs that are due. It returns when the next one is due, or the limit if that
+// is earlier, and when the youngest running job began.
+func (h *haulage) beginJobs(limit sim.Time) (next, youngest sim.Time) {
+	for i := range h.jobs {
+		j := &h.jobs[i]
+		if j.at > h.now {
+			return min(limit, j.at), youngest
+		}
+		if !j.begun && !h.waits(i) {
+			h.begin(j)
+		}
+		youngest = max(youngest, j.started)
+	}
+	return limit, youngest
 }
 
 // waits reports whether an earlier reassignment still moves a partition of a job.
@@ -171,7 +197,7 @@ func (h *haulage) waits(job int) bool {
 	for i := range h.jobs[:job] {
 		for _, t := range h.jobs[i].transits {
 			_, both := slices.BinarySearchFunc(h.jobs[job].transits, t.partition, func(x transit, p int32) int { return cmp.Compare(x.partition, p) })
-			if both && h.jobs[i].replaces == nil && (!h.jobs[i].begun || t.at == sim.Never) {
+			if both && h.jobs[i].returns == nil && (!h.jobs[i].begun || t.at == sim.Never) {
 				return true
 			}
 		}
@@ -179,249 +205,97 @@ func (h *haulage) waits(job int) bool {
 	return false
 }
 
-// begin lets the new replicas of a job lack all that their logs hold.
-func (h *haulage) begin(j *job, logs []float64) {
-	if j.replaces != nil {
-		b := j.replaces.brokers[0]
-		for p, to := range h.placed {
-			if slices.Contains(to, b) {
-				from := slices.DeleteFunc(slices.Clone(to), func(x kafka.BrokerID) bool { return x == b })
-				j.transits = append(j.transits, transit{shift: shift{partition: int32(p), from: from, to: to}})
-			}
-		}
+// begin starts a job. The new replicas of a reassignment lack the whole log.
+func (h *haulage) begin(j *job) {
+	if j.returns != nil {
+		j.transits, j.returns.copies = h.missedBy(j), scenarios.Forever
 	}
-	j.begun, j.open = true, len(j.transits)
-	sent := make([]float64, len(h.carrier))
+	j.begun, j.started, j.open = true, h.now, len(j.transits)
 	for i := range j.transits {
 		t := &j.transits[i]
 		t.begun, t.at = h.now, sim.Never
-		for _, b := range slices.Concat(t.from, t.to) {
-			h.carrier[b].throttle = float64(j.fault.Move.Throttle)
-			if len(t.from) > 0 && !slices.Contains(t.from, b) {
-				t.copies = append(t.copies, newCopy{broker: b, lacks: max(logs[t.partition], 1)})
-				sent[t.from[0]] += logs[t.partition]
+		if j.returns == nil {
+			for _, b := range t.gains() {
+				t.copies = append(t.copies, newCopy{broker: b, lacks: h.logSize(t.partition)})
 			}
 		}
-	}
-	for _, b := range h.load.brokers {
-		h.carrier[b].cold = sent[b] > float64(h.cluster.nodes[b-1].Hardware.PageCache)
+		if j.isThrottled() {
+			for _, b := range slices.Concat(t.from, t.to) {
+				h.carrier[b].throttle = float64(j.fault.Move.Throttle)
+			}
+		}
+		h.change(t.partition, func() {
+			for k := range t.copies {
+				h.lagging[t.partition] = append(h.lagging[t.partition], &t.copies[k])
+			}
+		})
 	}
 	h.finish(j)
 }
 
-// finish notes that a job is through, if it is.
+// finish records the end of a job if all of its partitions have caught up.
 func (h *haulage) finish(j *job) {
 	if j.open > 0 {
 		return
 	}
-	h.work.Moves[j.task].To = h.now.Sub(0)
-	if j.replaces != nil {
-		j.replaces.copies = h.now.Sub(j.replaces.ends())
+	if j.fault != nil {
+		h.work.Moves[j.task].To = h.now.Sub(0)
+	}
+	if j.returns != nil {
+		h.recordCatchUp(j)
+		h.load.until = h.now // its brokers may lead again
 	}
 }
 
 // each visits the partitions of the jobs under way.
 func (h *haulage) each(visit func(j *job, t *transit)) {
-	for i := range h.jobs {
+	for i := 0; i < len(h.jobs) && h.jobs[i].at <= h.now; i++ {
 		for k := 0; h.jobs[i].begun && k < len(h.jobs[i].transits); k++ {
 			visit(&h.jobs[i], &h.jobs[i].transits[k])
 		}
 	}
 }
 
-// share finds what each copy gets in a step of so long at most, and returns when the first of them is through.
-func (h *haulage) share(inflow []float64, longest time.Duration) time.Duration {
-	here := h.present(h.now)
-	h.step++
-	for _, b := range h.load.brokers {
-		h.carrier[b].out, h.carrier[b].in, h.carrier[b].peers = h.carrier[b].throttle, h.carrier[b].throttle, 0
-	}
-	var open []*newCopy
-	h.each(func(_ *job, t *transit) { open = h.charge(t, inflow[t.partition], here, open) })
-	usual := h.load.at(h.now, len(h.load.brokers))
-	for _, b := range h.load.brokers {
-		c := &h.carrier[b]
-		room := c.room(&usual, h.cluster.nodes[b-1].Hardware, longest.Seconds())
-		if c.out = min(c.out, room.out); c.cold {
-			c.out = min(c.out, room.read)
-		}
-		if c.in = min(c.in, room.in, room.written); h.load.fleet > 0 {
-			c.in = min(c.in, float64(h.load.fleet))
-		}
-	}
-	h.fill(open)
-	soonest := longest.Seconds()
-	h.each(func(_ *job, t *transit) {
-		for _, c := range t.copies {
-			if gain := c.gets - inflow[t.partition]; c.lacks > 0 && gain > 0 {
-				soonest = min(soonest, c.lacks/gain)
-			}
-		}
-	})
-	return time.Duration(math.Ceil(soonest * float64(time.Second)))
-}
-
-// charge takes off the throttles what replicas in sync get of a partition, which are never held back and count all the same
-// (ReplicaFetcherThread.processPartitionData, KafkaApis.sizeOfThrottledPartitions). It adds the copies that can go on.
-func (h *haulage) charge(t *transit, rate float64, here []presence, open []*newCopy) []*newCopy {
-	replicas, leader := t.from, kafka.NoBroker
-	if t.at != sim.Never {
-		replicas = t.to
-	}
-	if i := slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return here[b] == there }); i >= 0 {
-		leader = replicas[i]
-	}
-	followers := len(t.from) - 1
-	for i := range t.copies {
-		c := &t.copies[i]
-		c.gets, c.source = 0, leader
-		switch {
-		case leader == kafka.NoBroker || here[c.broker] == away:
-		case c.lacks > 0:
-			open, c.line = append(open, c), h.lineOf(leader, c.broker)
-		case c.broker != leader:
-			followers++
-			h.carrier[c.broker].in -= rate
-		}
-	}
-	if slices.Contains(t.from, leader) {
-		h.carrier[leader].out -= rate * float64(min(followers, max(len(replicas)-1, followers-len(t.copies))))
-	}
-	return open
-}
-
-// lineOf is that between two brokers, in this step.
-func (h *haulage) lineOf(leader, follower kafka.BrokerID) *line {
-	l := h.lines[[2]kafka.BrokerID{leader, follower}]
-	if l == nil {
-		fetchers := h.spec.Clusters[h.cluster.clusterOf(leader)].Config.ReplicaFetchers
-		l = &line{rate: float64(fetchers) * float64(batch.FetcherRate(h.cluster.nodes[leader-1], h.cluster.nodes[follower-1]))}
-		h.lines[[2]kafka.BrokerID{leader, follower}] = l
-	}
-	if l.step != h.step {
-		l.step, l.room = h.step, l.rate
-		h.carrier[leader].peers++
-		h.carrier[follower].peers++
-	}
-	return l
-}
-
-// fill gives copies even shares, and what some cannot use to the others: a few rounds come near enough to max-min fairness.
-func (h *haulage) fill(open []*newCopy) {
-	const rounds = 4
-	for range rounds {
-		open = slices.DeleteFunc(open, func(c *newCopy) bool {
-			return h.carrier[c.source].out < 1 || h.carrier[c.broker].in < 1 || c.line.room < 1
-		})
-		for _, c := range open {
-			h.carrier[c.source].sends++
-			h.carrier[c.broker].fetches++
-			c.line.copies++
-		}
-		more := make([]float64, len(open))
-		for i, c := range open {
-			from, to := &h.carrier[c.source], &h.carrier[c.broker]
-			more[i] = min(from.out/float64(from.sends), to.in/float64(to.fetches), c.line.room/float64(c.line.copies))
-		}
-		for i, c := range open {
-			from, to := &h.carrier[c.source], &h.carrier[c.broker]
-			c.gets, from.out, to.in, from.sends, to.fetches = c.gets+more[i], from.out-more[i], to.in-more[i], 0, 0
-			c.line.room, c.line.copies = c.line.room-more[i], 0
-		}
-	}
-}
-
-// pass lets a step pass. No copy lacks more than its leader still has.
-func (h *haulage) pass(step time.Duration, inflow, logs []float64) {
-	from, seconds := h.now, step.Seconds()
-	h.now = h.now.Add(step)
+// pass advances by one step at the rates that share has found.
+func (h *haulage) pass(step time.Duration) {
+	during := span{h.now, h.now.Add(step)}
+	h.spend(during)
+	h.noteContention(during)
+	h.now = during.to
 	h.each(func(j *job, t *transit) {
-		lacks := 0.0
-		for i := range t.copies {
-			c := &t.copies[i]
-			if c.lacks <= 0 {
-				continue
-			}
-			if c.lacks = min(c.lacks, max(logs[t.partition], 1)) + (inflow[t.partition]-c.gets)*seconds; c.gets > 0 {
-				h.carrier[c.source].now.out += c.gets
-				h.carrier[c.broker].now.in += c.gets
-			}
-			lacks = max(lacks, c.lacks)
-		}
-		if t.has = max(0, 1-lacks/max(logs[t.partition], 1)); t.at != sim.Never || lacks > 0 {
+		if t.at != sim.Never {
 			return
 		}
-		if t.at, j.open = h.now, j.open-1; j.replaces == nil {
-			h.cluster.shifts, h.placed[t.partition] = append(h.cluster.shifts, t.shift), t.to
+		lacks := 0.0
+		for i := range t.copies {
+			if c := &t.copies[i]; c.lacks > 0 {
+				h.advance(j, t.partition, c, step)
+				lacks = max(lacks, c.lacks)
+			}
+		}
+		if t.has = max(0, 1-lacks/h.logSize(t.partition)); lacks > 0 {
+			return
+		}
+		if t.at, j.open = h.now, j.open-1; j.returns == nil {
+			h.cluster.shifts = append(h.cluster.shifts, t.shift)
+			h.change(t.partition, func() { h.placed[t.partition] = t.to })
+			for i := range t.copies {
+				c := &h.carrier[t.copies[i].broker]
+				c.hosts = append(c.hosts, t.partition)
+			}
 		}
 		h.finish(j)
 	})
-	if step > 0 {
-		h.spend(span{from, h.now})
-	}
 }
 
-// spend lets the brokers carry what they have copied in a step beside their load.
-func (h *haulage) spend(step span) {
-	seconds, usual := step.to.Sub(step.from).Seconds(), h.load.at(step.from, len(h.load.brokers))
-	sum, most, peers := 0.0, 0.0, 0
-	for _, b := range h.load.brokers {
-		c := &h.carrier[b]
-		if c.now.written = c.now.in; c.cold {
-			c.now.read = c.now.out
-		}
-		all := usual
-		all.add(&c.now)
-		c.spend(&all, h.cluster.nodes[b-1].Hardware, seconds)
-		if c.now.in+c.now.out > 0 {
-			if c.busy.to == 0 {
-				c.busy.from = step.from
-			}
-			rate := max(c.now.in, c.now.out)
-			if c.busy.to, sum = step.to, sum+rate; rate > most {
-				most, peers = rate, c.peers
-			}
-		}
-		c.moved.add(c.now.times(seconds))
-		c.now = traffic{}
+// advance lets a replica fetch for one step. It never lacks more than retention has left on its leader.
+func (h *haulage) advance(j *job, p int32, c *newCopy, step time.Duration) {
+	c.lacks = min(c.lacks, h.logSize(p)) + (h.load.inflow[p]-c.gets)*step.Seconds()
+	if c.source == kafka.NoBroker && j.returns != nil && !h.leaderReturns(p) {
+		c.lacks = 0 // the batch model decides whether this replica is elected
 	}
-	if most > 0 {
-		which, behind := h.cluster.clusterOf(h.load.brokers[0]), h.behind()
-		h.strained = append(h.strained, strain{step, which, peers, most, behind, max(0, sum/most/float64(len(h.load.brokers))-behind)})
+	if c.lacks < 1 {
+		c.lacks = 0
+		h.change(p, func() { h.lagging[p] = slices.DeleteFunc(h.lagging[p], func(x *newCopy) bool { return x == c }) })
 	}
-}
-
-// behind is the share of the cluster's partitions of which a follower in sync is fetched together with copies.
-func (h *haulage) behind() float64 {
-	all, held, here := 0, 0, h.present(h.now-1)
-	for _, replicas := range h.placed {
-		if leader := replicas[0]; leader >= h.load.brokers[0] && leader <= h.load.brokers[len(h.load.brokers)-1] {
-			if all++; slices.ContainsFunc(replicas[1:], func(b kafka.BrokerID) bool {
-				l := h.lines[[2]kafka.BrokerID{leader, b}]
-				return l != nil && l.step == h.step && l.room < l.rate && here[b] == there
-			}) {
-				held++
-			}
-		}
-	}
-	return float64(held) / float64(max(all, 1))
-}
-
-// rest notes what each broker has carried since moves began, on average.
-func (h *haulage) rest() {
-	for _, b := range h.load.brokers {
-		if c := &h.carrier[b]; c.busy.to > 0 {
-			h.surges = append(h.surges, surge{c.busy, []kafka.BrokerID{b}, *c.moved.times(1 / c.busy.to.Sub(c.busy.from).Seconds()), true})
-			c.moved, c.busy = traffic{}, span{}
-		}
-	}
-}
-
-// A strain is a time in which the busiest broker of a cluster copies so many bytes a second with so many others.
-type strain struct {
-	span
-	cluster, peers int
-	rate           float64
-	// Shares of the writes: that wait for a fetcher which copies, and others whose broker is as busy as that one.
-	behind, beside float64
 }

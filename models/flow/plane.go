@@ -29,6 +29,7 @@ type plan struct {
 	grid       result.Grid
 	places     tally.Lines     // of the time lines
 	past       time.Duration   // for how long the clusters had been there before the start
+	age        time.Duration   // the start is a random instant of so long a life of the clusters; 0 if it is their beginning
 	links      []time.Duration // by cluster: a message's way between a client and a broker, with its handling
 	services   *lapse.Plan     // nil: there are none
 }
@@ -77,9 +78,10 @@ func Sharing(spec *scenarios.Spec, keyed *workload.Shares) *Plane {
 
 // After is the plane of clusters that had carried their mean load for so long before the start: their
 // logs are full of it. What is lost of that is lost although the run did not make it.
-func (p *Plane) After(past time.Duration) *Plane {
+// The start is a random instant of a life of the given age.
+func (p *Plane) After(past, age time.Duration) *Plane {
 	later := *p
-	later.plan.past = past
+	later.plan.past, later.plan.age = past, age
 	return &later
 }
 

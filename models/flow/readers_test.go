@@ -174,8 +174,8 @@ func TestRackOfControllersAlone(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	placed, draws := place(spec, 1), rng.New(1, "faults", "targets")
-	if hit, warnings := breakages(spec, &placed, nil, &draws); len(hit) > 0 || len(warnings) > 0 {
+	d, draws := day{plan: &plan{spec: spec}, cluster: place(spec, 1)}, rng.New(1, "faults", "targets")
+	if hit, warnings := d.breakages(nil, &draws); len(hit) > 0 || len(warnings) > 0 {
 		t.Errorf("%+v, %v", hit, warnings)
 	}
 }
@@ -189,8 +189,8 @@ func TestRestartOneAfterTheOther(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	placed, draws := place(spec, 1), rng.New(1, "faults", "targets")
-	if hit, _ := breakages(spec, &placed, nil, &draws); len(hit) > 0 {
+	d, draws := day{plan: &plan{spec: spec}, cluster: place(spec, 1)}, rng.New(1, "faults", "targets")
+	if hit, _ := d.breakages(nil, &draws); len(hit) > 0 {
 		t.Errorf("brokers restart too: %+v", hit)
 	}
 	p := New(spec)

@@ -105,7 +105,7 @@ func (s *scraper) finish(d *day, watches []watch) {
 
 // fenced is for how long controllers have fenced the brokers of a breakage.
 func (d *day) fenced(b *breakage) span {
-	x := span{b.at, b.ends()}
+	x := span{b.at, b.recovered()}
 	if b.kind != scenarios.BrokerStop {
 		x.from = b.at.Add(d.spec.Clusters[d.cluster.clusterOf(b.brokers[0])].Config.SessionTimeout)
 	}

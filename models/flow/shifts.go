@@ -102,7 +102,7 @@ func (d *day) changeLeaders(at sim.Time, class *hitClass) error {
 	o, draw := price.Outcome{Clean: 1}, d.draw()
 	if t.ReplicationFactor > t.EffectiveMinISR() {
 		ask := price.Incident{Topic: class.topic, Rate: d.rateOf(class.topic, at), Classes: []price.Class{class.class}}
-		ask.Faults, ask.Brokers = x.faults([]int{1})
+		ask.Faults, ask.Brokers = x.faults([]int{1}, 0, 0)
 		outcomes, err := d.market.Outcomes(d.ctx, ask, draw)
 		if err != nil {
 			return err

@@ -71,12 +71,9 @@ func (d *day) usualWrites(producer int) error {
 		c.add(float64(d.rateOf(topic, at))*float64(d.spec.Topics[topic].Partitions), next.Sub(at), records)
 		total += records
 	}
-	strained := 0.0
-	for _, behind := range []bool{true, false} {
-		records, err := d.strainedWrites(producer, behind)
-		if strained += records; err != nil {
-			return err
-		}
+	strained, err := d.contendedWrites(producer)
+	if err != nil {
+		return err
 	}
 	for i := range c.loads {
 		if c.loads[i].records == 0 {
@@ -91,33 +88,6 @@ func (d *day) usualWrites(producer int) error {
 		d.topics[topic].Stall = max(d.topics[topic].Stall, time.Duration(latency.Max()))
 	}
 	return nil
-}
-
-// strainedWrites adds the latencies of records whose broker sent or got the copies of a move, and says how many they were.
-func (d *day) strainedWrites(producer int, behind bool) (records float64, err error) {
-	w, topic := &d.writers[producer], d.spec.Producers[producer].Topic
-	var first sim.Time
-	copied, peers := 0.0, 0.0
-	for _, s := range d.strained {
-		if from := max(s.from, sim.Time(d.spec.Warmup)); s.cluster == d.spec.Topics[topic].Cluster && from < s.to {
-			if records == 0 {
-				first = from
-			}
-			n := s.beside * w.offered(from, s.to)
-			if behind {
-				n = s.behind * w.offered(from, s.to)
-			}
-			records, copied, peers = records+n, copied+n*s.rate, peers+n*float64(s.peers)
-		}
-	}
-	if records < 1 {
-		return 0, nil
-	}
-	q, err := d.market.Copying(d.ctx, topic, d.rateOf(topic, first), price.Copy{Rate: unit.ByteRate(copied / records), Peers: int(math.Round(peers / records)), Behind: behind})
-	if err == nil {
-		w.latency.Blend(q.Produce[d.place(producer)], 1, records)
-	}
-	return records, err
 }
 
 // usualStep is how often a load is looked at.
@@ -140,6 +110,10 @@ func (d *day) usualReads(group int, g *readers) error {
 	if err != nil {
 		return err
 	}
+	contended, contendedTime, err := d.contendedReads(group, g, blends)
+	if err != nil {
+		return err
+	}
 	v := &g.seen
 	alone := v.lagTime.Count() == 0 // it always kept up
 	if at := slices.IndexFunc(d.alike, func(o *readers) bool {
@@ -153,10 +127,10 @@ func (d *day) usualReads(group int, g *readers) error {
 	}
 	for _, b := range blends {
 		v.lagRecords.Blend(b.of.Records, b.times, b.time)
-		v.lagTime.Blend(b.of.Time, 1, b.time)
+		v.lagTime.Blend(b.of.Time, 1, b.time*(1-contendedTime))
 		v.committed.Blend(b.of.Committed, b.times, b.time)
 		for k := range v.delivery {
-			v.delivery[k].Blend(b.of.Delivery, 1, b.records/float64(len(v.delivery)))
+			v.delivery[k].Blend(b.of.Delivery, 1, b.records*(1-contended[k])/float64(len(v.delivery)))
 		}
 	}
 	if alone {

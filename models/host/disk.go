@@ -32,6 +32,13 @@ const (
 	expiryWakes = int(expiry / flusherPeriod)
 )
 
+// DirtyRoom is how many bytes a machine can append beyond what its disk writes before Linux slows the
+// writers down, beside a steady load in bytes/s.
+func DirtyRoom(h *scenarios.Hardware, load float64) float64 {
+	memory := float64(h.PageCache)
+	return throttleShare*memory - min(backgroundShare*memory, load*expiry.Seconds()/2)
+}
+
 // maxPause is the longest that Linux pauses a writer at a time (MAX_PAUSE in
 // mm/page-writeback.c).
 const maxPause = 200 * time.Millisecond

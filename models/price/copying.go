@@ -1,6 +1,7 @@
 package price
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -11,15 +12,30 @@ import (
 // What is moved while a topic's writers are timed.
 const (
 	ballastRecord     = 500 * unit.KiB
-	ballastPartitions = 10               // of each source: they fill replica.fetch.response.max.bytes by default
+	ballastPartitions = 10               // of each fetcher: they fill replica.fetch.response.max.bytes by default
 	copyingTime       = 12 * time.Second // a throttle's bursts come again after 11
 )
 
 // A Copy is how fast a broker copies, with how many others.
 type Copy struct {
-	Rate   unit.ByteRate
-	Peers  int
-	Behind bool // live records come with the same fetcher
+	Rate       unit.ByteRate
+	Peers      int
+	Fetchers   int  // that carry the data, for each peer
+	Partitions int  // that are copied, from all peers
+	Behind     bool // live records come with the same fetcher
+	Throttled  bool // a throttle sets the rate, so the data passes in bursts; else a disk or a network does
+}
+
+// rounded returns the Copy that is simulated in place of c, so that similar ones share a sample.
+func (c Copy) rounded() Copy {
+	inSteps := func(v, perDoubling float64) float64 {
+		return math.Exp2(math.Round(perDoubling*math.Log2(max(v, 1))) / perDoubling)
+	}
+	c.Rate = unit.ByteRate(inSteps(float64(c.Rate), 4)) // steps of 19 %
+	c.Peers, c.Fetchers = min(int(math.Round(inSteps(float64(c.Peers), 2))), leastBrokers-1), max(1, c.Fetchers)
+	each := math.Round(inSteps(float64(c.Partitions)/float64(c.Peers*c.Fetchers), 2))
+	c.Partitions = min(int(each), ballastPartitions) * c.Peers * c.Fetchers
+	return c
 }
 
 // ballast makes a quiet slice one in which broker 2, which follows all of the topic, copies another one under a throttle: from
@@ -42,7 +58,11 @@ func ballast(spec *scenarios.Spec, copied Copy) {
 	for b := 3; b <= len(c.Brokers) && len(sources) < copied.Peers; b++ {
 		sources = append(sources, []int{b})
 	}
-	topic.Name, topic.ReplicationFactor, topic.Assignment = "ballast", 1, slices.Repeat(sources, ballastPartitions)
+	topic.Name, topic.ReplicationFactor, topic.Assignment = "ballast", 1, nil
+	for _, source := range sources { // consecutive partitions use consecutive fetchers
+		topic.Assignment = append(topic.Assignment, slices.Repeat([][]int{source}, copied.Partitions/copied.Peers)...)
+	}
+	c.Config.ReplicaFetchers = copied.Fetchers
 	topic.Partitions = len(topic.Assignment)
 	topic.Config.MaxMessageBytes, topic.Config.FlushMessages = 2*ballastRecord, scenarios.Unbounded
 	h := c.Brokers[0].Hardware
@@ -55,11 +75,30 @@ func ballast(spec *scenarios.Spec, copied Copy) {
 		Config: scenarios.UsualProducer(),
 	}
 	spec.Topics, spec.Producers = append(spec.Topics, topic), append(spec.Producers, writer)
+	throttle := copied.Rate
+	if copied.Behind && !copied.Throttled {
+		// Whatever limits the copying stretches each fetch. A disk does so only once the page cache is full
+		// of dirty pages, which takes longer than a sample, so the follower's network stands in for it.
+		follower := *h
+		follower.NetworkBase = min(h.NetworkBurst, copied.Rate+liveBytes(spec))
+		follower.NetworkBurst = follower.NetworkBase
+		c.Brokers[1].Hardware, throttle = &follower, scenarios.Unthrottled
+	}
 	begins := max(takes+time.Second, settling)
 	spec.Faults = []scenarios.Fault{{
 		At: begins, Kind: scenarios.Reassign, Duration: scenarios.Forever, Topic: -1,
-		Move: &scenarios.Move{Throttle: copied.Rate, Topics: []int{1}, Onto: []int{onto}},
+		Move: &scenarios.Move{Throttle: throttle, Topics: []int{1}, Onto: []int{onto}},
 	}}
 	spec.Warmup = begins + c.Config.ReplicaFetchBackoff // a follower that asks before its leader knows of it waits so long
 	spec.Duration = spec.Warmup + copyingTime
+}
+
+// liveBytes is the traffic of the producers whose latency is sampled.
+func liveBytes(spec *scenarios.Spec) (sum unit.ByteRate) {
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; p.Topic == 0 {
+			sum += unit.ByteRate(float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio)
+		}
+	}
+	return sum
 }

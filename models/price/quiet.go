@@ -44,10 +44,9 @@ func (m *Market) Healthy(ctx context.Context, topic int, rate unit.Rate, busy fl
 	return m.quiet(ctx, topic, rate, busy, Copy{})
 }
 
-// Copying is what a topic's writers meet at brokers that send or get the replicas of a move.
+// Copying is what a topic's clients meet at brokers that send or get the replicas of a move.
 func (m *Market) Copying(ctx context.Context, topic int, rate unit.Rate, copied Copy) (Quiet, error) {
-	copied.Rate = unit.ByteRate(math.Exp2(math.Round(4*math.Log2(float64(max(copied.Rate, 1)))) / 4)) // in steps of 19 %
-	return m.quiet(ctx, topic, rate, 0, copied)
+	return m.quiet(ctx, topic, rate, 0, copied.rounded())
 }
 
 func (m *Market) quiet(ctx context.Context, topic int, rate unit.Rate, busy float64, copied Copy) (Quiet, error) {
@@ -62,7 +61,7 @@ func (m *Market) quiet(ctx context.Context, topic int, rate unit.Rate, busy floa
 			ballast(spec, copied)
 			what = "writes beside a move"
 		}
-		return m.quiets.get(ctx, meaning(spec), func(ctx context.Context) (*Quiet, error) {
+		return m.quiets.get(ctx, fmt.Sprint(meaning(spec), copied), func(ctx context.Context) (*Quiet, error) {
 			runs, err := run(ctx, &m.bureau, what, spec, watch)
 			if err != nil {
 				return nil, err

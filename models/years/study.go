@@ -59,8 +59,9 @@ type kind struct {
 // An incident is faults that meet, and what they cost.
 type incident struct {
 	faults []scenarios.Fault
-	number int  // of the run, which says where partitions stand
-	fine   bool // its price is of the Fine market
+	number int           // of the run, which says where partitions stand
+	fine   bool          // its price is of the Fine market
+	extra  time.Duration // added to its run, for brokers that take long to catch up
 	counted
 }
 

@@ -3,6 +3,7 @@ package years
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,6 +18,8 @@ const (
 	before = 30 * time.Minute
 	// after is how long it goes on behind the last one, so that readers catch up.
 	after = 2 * time.Hour
+	// longestCatchUp is after how long a run is no longer extended for brokers that have not caught up.
+	longestCatchUp = 7 * 24 * time.Hour
 )
 
 // A counted is what a run has cost beyond a quiet one, and when its brokers lacked what others had.
@@ -40,7 +43,7 @@ func (s *Study) run(ctx context.Context, market *price.Market, faults []scenario
 func (s *Study) window(faults []scenarios.Fault, lasts time.Duration) *flow.Plane {
 	spec := *s.setup.spec
 	spec.Faults, spec.Duration, spec.Warmup = faults, lasts, 0
-	return flow.Sharing(&spec, s.setup.keyed).After(s.setup.kept())
+	return flow.Sharing(&spec, s.setup.keyed).After(s.setup.kept(), s.setup.spec.Duration)
 }
 
 // lasts is how long a run with an incident is.
@@ -49,7 +52,7 @@ func (x *incident) lasts() time.Duration {
 	for i := range x.faults {
 		ends = max(ends, x.faults[i].At+x.faults[i].Duration)
 	}
-	return (ends + after).Round(time.Hour)
+	return (ends + after + x.extra).Round(time.Hour)
 }
 
 // market is where an incident's prices are bought.
@@ -69,10 +72,13 @@ func (s *Study) count(ctx context.Context, x *incident) error {
 		x.cost, x.spared = make(counts, len(s.table.columns)), true
 		return nil
 	}
-	lasts := x.lasts()
-	c, cost, err := s.run(ctx, s.market(x), x.faults, lasts, x.number)
+	c, cost, err := s.runUntilInSync(ctx, x)
 	if err != nil {
 		return err
+	}
+	lasts := x.lasts()
+	for i := range c.Outages {
+		c.Outages[i].To = min(c.Outages[i].To, sim.Time(lasts))
 	}
 	_, usual, err := s.run(ctx, s.Market, nil, lasts, x.number)
 	if err != nil {
@@ -81,6 +87,18 @@ func (s *Study) count(ctx context.Context, x *incident) error {
 	x.cost, x.outages = s.table.beyond(cost, usual), c.Outages
 	x.spared, x.stake = s.setup.spares(x), s.setup.stakeOf(x)
 	return nil
+}
+
+// runUntilInSync counts an incident in a run that is long enough for its brokers to recover and catch up.
+func (s *Study) runUntilInSync(ctx context.Context, x *incident) (flow.Count, counts, error) {
+	for {
+		c, cost, err := s.run(ctx, s.market(x), x.faults, x.lasts(), x.number)
+		open := slices.ContainsFunc(c.Outages, func(o flow.Outage) bool { return o.To > sim.Time(x.lasts()) })
+		if err != nil || !open || x.extra >= longestCatchUp {
+			return c, cost, err
+		}
+		x.extra = min(4*(x.extra+after), longestCatchUp)
+	}
 }
 
 // counter tells how many of some incidents are counted.
@@ -108,10 +126,5 @@ func first(errs []error) error {
 	return found
 }
 
-// lasting is how long an outage was, but for brokers that never came back.
-func lasting(o flow.Outage) time.Duration {
-	if o.To == sim.Never {
-		return 0
-	}
-	return o.To.Sub(o.From)
-}
+// lasting is how long an outage was.
+func lasting(o flow.Outage) time.Duration { return o.To.Sub(o.From) }

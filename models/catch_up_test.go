@@ -1,0 +1,126 @@
+package models_test
+
+import (
+	"math"
+	"testing"
+
+	"gonum.org/v1/gonum/stat"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/check"
+	"github.com/kafkasim/kafkasim/reports/result"
+)
+
+// regressionMean is the mean of a metric in a regression scenario with overrides.
+func regressionMean(t *testing.T, name, metric string, sets ...string) float64 {
+	t.Helper()
+	_, set := runRegression(t, name, sets...)
+	return stat.Mean(valuesOf(t, set, metric), nil)
+}
+
+// TestReplacementAgreesWithDiskLoss allows 1 %: a crash is noticed 9 s later than an orderly stop.
+func TestReplacementAgreesWithDiskLoss(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const name, metric = "replacement-above-half-load", "under_replicated.time"
+	replaced, lost := regressionMean(t, name, metric), regressionMean(t, name, metric, "faults.0.kind=disk_loss")
+	if !(math.Abs(lost/replaced-1) < 0.01) {
+		t.Errorf("%s is %.0f s after replace_broker and %.0f s after disk_loss", metric, replaced, lost)
+	}
+}
+
+// TestOpenUnderReplicationCountsUntilTheEnd covers each way in which a broker can stay out of the ISR.
+// The 12 partitions may lack 15 s each, until the fault is noticed.
+func TestOpenUnderReplicationCountsUntilTheEnd(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const want = 12 * 6 * 3600
+	for _, fault := range []string{
+		"kind: broker_stop", "kind: broker_crash", "kind: broker_pause, duration: 7 h", "kind: disk_loss, duration: 350 min",
+		"kind: replace_broker, duration: 7 h", "kind: machine_loss, duration: 359 min",
+	} {
+		got := regressionMean(t, "unfinished-replacement", "under_replicated.time", "faults=[{at: 6 h, target: broker 1, "+fault+"}]")
+		if got > want || got < want-12*15 {
+			t.Errorf("%s: under_replicated.time is %.0f s, want %d s", fault, got, want)
+		}
+	}
+}
+
+func TestUnfinishedWorkPassesNoObjective(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	spec, set := runRegression(t, "unfinished-replacement", "objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
+	for i, want := range []result.Verdict{result.Fail, result.NoData} {
+		if got := check.Judge(set, spec)[i]; got.Verdict != want {
+			t.Errorf("%s: %s (%s), want %s", got.Expression, got.Verdict, got.Words, want)
+		}
+	}
+}
+
+// TestLogRecoveryInTheFlowModel compares the time that each of 100 partitions is under-replicated with
+// the downtime plus the recovery. 15 s are allowed for noticing the fault, starting and catching up.
+func TestLogRecoveryInTheFlowModel(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // MB over MB/s
+	for _, c := range []struct {
+		name string
+		want float64
+		sets []string
+	}{
+		{"an orderly stop needs none", 60, []string{"faults.0.kind=broker_stop"}},
+		{"a lost machine has no page cache", 60 + cold, []string{"faults.0.kind=machine_loss"}},
+		{"segments roll by size", 60 + (26400-9664)/131.072, []string{"topics.events.config.segment.bytes=300000000"}},
+		{"segments roll by time", 60 + (14400-9664)/131.072, []string{"topics.events.config.segment.ms=36000000"}},
+		{"one thread", 60 + 86400/250., []string{"cluster.hardware=i3en.2xlarge", "cluster.config.num.recovery.threads.per.data.dir=1"}},
+		{"four threads", 60 + 86400/1000., []string{"cluster.hardware=i3en.2xlarge", "cluster.config.num.recovery.threads.per.data.dir=4"}},
+		{"a stop during recovery restarts it", 360 + cached, []string{
+			"faults=[{at: 24 h, kind: broker_crash, target: broker 1, duration: 1 min}, {at: 1445 min, kind: broker_stop, target: broker 1, duration: 1 min}]",
+		}},
+	} {
+		if got := regressionMean(t, "log-recovery-of-full-segments", "under_replicated.time", c.sets...) / 100; math.Abs(got-c.want) > 15 {
+			t.Errorf("%s: each partition is under-replicated for %.0f s, want %.0f s", c.name, got, c.want)
+		}
+	}
+}
+
+// TestCatchUpAgreesWithTheBatchModel allows 15 % for under-replication, because the flow model gives
+// all partitions even shares of a fetch, and a factor of 2 for the p99 of a queue that is overloaded.
+func TestCatchUpAgreesWithTheBatchModel(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const text = `scenario: catch-up
+duration: 300 s
+drain: 5 s
+replications: 1
+cluster: {brokers: 3, hardware: {profile: i3en.2xlarge, network: 40 MB/s}, config: {auto.leader.rebalance.enable: false}}
+topics: [{name: bulk, partitions: 12, replication_factor: 3}, {name: jobs, partitions: 3, replication_factor: 3}]
+producers: [{name: logs, topic: bulk, rate: 10 MB/s, record_size: 200 KB}, {name: intake, topic: jobs, rate: 20/s, record_size: 1 KB}]
+consumers: [{group: g, topics: [jobs], members: 1, processing: {time: 1 ms}}]
+faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
+`
+	var stock models.Stock
+	for _, sets := range [][]string{
+		{"faults.0.kind=replace_broker"},
+		{"faults=[{at: 30 s, kind: broker_stop, target: broker 1, duration: 140 s}]"},
+		{"cluster.hardware={profile: i3en.2xlarge, network: 25 MB/s}", "producers.logs.rate=8 MB/s"},
+		{"faults.0.kind=disk_loss"},
+		{"cluster.config.num.replica.fetchers=4"},
+	}[:effort.Choose(1, 2, 5)] {
+		spec := parsed(t, "catch-up", []byte(text), sets...)
+		batch, flow := simulateOn(t, spec, "batch", &stock), simulateOn(t, spec, "flow", &stock)
+		for _, name := range []string{"under_replicated.time{topic=bulk}", "under_replicated.time{topic=jobs}"} {
+			if want, got := valuesOf(t, batch, name)[0], valuesOf(t, flow, name)[0]; !(math.Abs(got/want-1) < 0.15) {
+				t.Errorf("%s: %s is %.0f s in the flow model and %.0f s in the batch model", sets, name, got, want)
+			}
+		}
+		for _, name := range []string{"produce.latency{producer=intake}", "delivery.latency"} {
+			a, _ := batch.Metric(name)
+			b, _ := flow.Metric(name)
+			if want, got := a.Column("p99")[0], b.Column("p99")[0]; !(got > want/2 && got < 2*want) {
+				t.Errorf("%s: the p99 of %s is %.3f s in the flow model and %.3f s in the batch model", sets, name, got, want)
+			}
+		}
+	}
+}

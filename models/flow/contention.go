@@ -1,0 +1,238 @@
+package flow
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// A topic's records compete with replicas that catch up in one of two ways.
+const (
+	sharedFetcher = iota // an in-sync follower gets them through a fetcher that also carries a backlog
+	sharedBroker         // they only pass a broker that is busy with a backlog
+	contentionKinds
+)
+
+// A contention sums up the time in which a topic's records competed with catch-up traffic in one way.
+type contention struct {
+	first    sim.Time
+	time     float64   // ns in which any of its partitions was affected
+	records  float64   // affected, after the warm-up
+	byStream []float64 // the same, in the order of byTopic
+	// The catch-up traffic of the busiest broker, each weighted by records.
+	rate, peers, fetchers, replicas, throttled float64
+}
+
+// noteContention records which share of each topic's records competed with catch-up traffic in a step.
+func (h *haulage) noteContention(step span) {
+	var busiest fetchCount
+	sum := 0.0
+	for _, b := range h.brokers {
+		n := h.carrier[b].inbound
+		if out := h.carrier[b].outbound; out.rate > n.rate {
+			n = out
+		}
+		if sum += n.rate; n.rate > busiest.rate {
+			busiest = n
+		}
+	}
+	if step.from = max(step.from, sim.Time(h.spec.Warmup)); busiest.rate == 0 || step.to <= step.from {
+		return
+	}
+	if h.contention == nil {
+		h.contention = make([][contentionKinds]contention, len(h.spec.Topics))
+	}
+	busy := sum / busiest.rate / float64(len(h.brokers)) // the share of brokers that are as busy as the busiest
+	for topic, bytes := range h.inflowOnBusyFetchers() {
+		total := 0.0
+		for _, i := range h.byTopic[topic] {
+			total += h.load.rates[i] * float64(h.streams[i].size)
+		}
+		if h.spec.Topics[topic].Cluster == h.which && total > 0 {
+			behind := min(1, bytes/total)
+			h.contend(topic, &h.contention[topic][sharedFetcher], step, behind, busiest)
+			h.contend(topic, &h.contention[topic][sharedBroker], step, busy-behind, busiest)
+		}
+	}
+}
+
+// inflowOnBusyFetchers returns, by topic, the bytes/s of partitions that have an in-sync follower on
+// a fetcher that carries catch-up traffic in this step.
+func (h *haulage) inflowOnBusyFetchers() []float64 {
+	var affected []int32
+	for _, b := range h.brokers {
+		for i := 0; h.carrier[b].inbound.rate > 0 && i < len(h.carrier[b].hosts); i++ {
+			p := h.carrier[b].hosts[i]
+			if !h.isInSync(p, b) || !slices.Contains(h.placed[p], b) {
+				continue
+			}
+			leader, _ := h.leaderOf(p)
+			if l := h.lines[[2]kafka.BrokerID{leader, b}]; l != nil && h.fetcherOf(p, l).busy == h.step {
+				affected = append(affected, p)
+			}
+		}
+	}
+	slices.Sort(affected)
+	bytes := make([]float64, len(h.spec.Topics))
+	for _, p := range slices.Compact(affected) {
+		topic, _ := h.cluster.topicOf(p)
+		bytes[topic] += h.load.inflow[p]
+	}
+	return bytes
+}
+
+// contend adds a share of a topic's records in a step.
+func (h *haulage) contend(topic int, c *contention, step span, share float64, traffic fetchCount) {
+	if share <= 0 {
+		return
+	}
+	if c.byStream == nil {
+		c.first, c.byStream = step.from, make([]float64, len(h.byTopic[topic]))
+	}
+	records := 0.0
+	for k, i := range h.byTopic[topic] {
+		n := share * h.load.rates[i] * step.to.Sub(step.from).Seconds()
+		c.byStream[k], records = c.byStream[k]+n, records+n
+	}
+	c.time, c.records, c.rate = c.time+float64(step.to-step.from), c.records+records, c.rate+records*traffic.rate
+	c.peers, c.fetchers = c.peers+records*float64(traffic.peers), c.fetchers+records*float64(traffic.fetchers)
+	if c.replicas += records * float64(traffic.replicas); traffic.throttled {
+		c.throttled += records
+	}
+}
+
+// negligibleShare is the share of a topic's records below which the contention after a broker's
+// return is not sampled: it is out of sight of the 99.9th percentile, and the fault itself sets the maximum.
+const negligibleShare = 5e-4
+
+// A contendedSample is the latencies of a topic's clients under a contention.
+type contendedSample struct {
+	*contention
+	price.Quiet
+}
+
+// contended samples the latencies of a topic's clients under each kind of contention that occurred.
+func (d *day) contended(topic int) (all []contendedSample, err error) {
+	if d.contention == nil {
+		return nil, nil
+	}
+	least := 1.0
+	if !d.spec.MovesData() {
+		ends, _ := d.ends()
+		for _, i := range d.byTopic[topic] {
+			least += negligibleShare * d.streams[i].records(0, ends)
+		}
+	}
+	for kind := range contentionKinds {
+		c := &d.contention[topic][kind]
+		if c.records < least {
+			continue
+		}
+		q, err := d.market.Copying(d.ctx, topic, d.rateOf(topic, c.first), price.Copy{
+			Rate: unit.ByteRate(c.rate / c.records), Peers: int(math.Round(c.peers / c.records)), Fetchers: int(math.Round(c.fetchers / c.peers)),
+			Partitions: int(math.Round(c.replicas / c.records)), Behind: kind == sharedFetcher, Throttled: c.throttled > c.records/2,
+		})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, contendedSample{c, q})
+	}
+	return all, nil
+}
+
+// contendedWrites adds the latencies of a producer's records that competed with catch-up traffic, and returns their number.
+func (d *day) contendedWrites(producer int) (records float64, err error) {
+	topic := d.spec.Producers[producer].Topic
+	all, err := d.contended(topic)
+	for i := range all {
+		n := 0.0
+		for k, s := range d.byTopic[topic] {
+			if d.streams[s].writer == producer {
+				n += all[i].byStream[k]
+			}
+		}
+		d.writers[producer].latency.Blend(all[i].Produce[d.place(producer)], 1, n)
+		records += n
+	}
+	return records, err
+}
+
+// contendedReads adds the delivery latency and lag of a group while its topics competed with catch-up
+// traffic: a record is visible only when all in-sync followers have it. It returns the share of each
+// topic's records, and the share of the time, that this accounts for.
+func (d *day) contendedReads(group int, g *readers, blends []blend) (records []float64, time float64, err error) {
+	records = make([]float64, len(g.spec.Topics))
+	if d.contention == nil {
+		return records, 0, nil
+	}
+	var delivery, lag stats.Sketch // without contention
+	for _, b := range blends {
+		delivery.Blend(b.of.Delivery, 1, b.records)
+		lag.Blend(b.of.Time, 1, b.time)
+	}
+	ends, _ := d.ends()
+	for k, topic := range g.spec.Topics {
+		all, err := d.contended(topic)
+		if err != nil {
+			return nil, 0, err
+		}
+		total, reader := smallest, d.readerIndex(group, topic)
+		for _, i := range d.byTopic[topic] {
+			total += d.streams[i].records(sim.Time(d.spec.Warmup), ends)
+		}
+		for i := range all {
+			x := &all[i]
+			healthy, err := d.market.Healthy(d.ctx, topic, d.rateOf(topic, x.first), 0)
+			if err != nil {
+				return nil, 0, err
+			}
+			share := min(1-records[k], x.records/total)
+			addDelayed(&g.seen.delivery[k], &delivery, x.Delivery[reader], healthy.Delivery[reader], share*float64(delivery.Count())/float64(len(records)))
+			records[k] += share
+			// The lag of a group is that of its worst partition, so topics that are affected together count once.
+			if more := min(1, x.time/float64(ends.Sub(0)-d.spec.Warmup)) - time; more > 0 {
+				addDelayed(&g.seen.lagTime, &lag, x.LagTime[reader], healthy.LagTime[reader], more*float64(lag.Count()))
+				time += more
+			}
+		}
+	}
+	return records, time, nil
+}
+
+// readerIndex is a group's position among the groups that read a topic.
+func (d *day) readerIndex(group, topic int) (n int) {
+	for i := range group {
+		if slices.Contains(d.spec.Groups[i].Topics, topic) {
+			n++
+		}
+	}
+	return n
+}
+
+// addDelayed adds the distribution base with a total weight, each quantile raised by as much as that
+// of slow exceeds that of fast.
+func addDelayed(to, base, slow, fast *stats.Sketch, weight float64) {
+	if base.Count() == 0 {
+		return
+	}
+	if slow.Count() == 0 || fast.Count() == 0 {
+		to.Blend(base, 1, weight)
+		return
+	}
+	const points = 200
+	at := make([]float64, points)
+	for i := range at {
+		at[i] = float64(i) / (points - 1)
+	}
+	usual, more, less := base.Quantiles(at), slow.Quantiles(at), fast.Quantiles(at)
+	var delayed stats.Sketch
+	for i := range at {
+		delayed.Add(int64(usual[i]+max(0, more[i]-less[i])), 1)
+	}
+	to.Blend(&delayed, 1, weight)
+}
