@@ -161,7 +161,7 @@ func (s *resolver) groupUnsupported(g *Group, f *fileConsumer) {
 		s.onlyBatch(f.processing.is.calls.node, "a group that calls a service that publishes")
 	}
 	if g.Processing.Failing.aside() && g.Forward != nil {
-		s.unsupported(f.forward.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
+		s.unsupported(f.forward.is.topic.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
 	}
 	if f.delivery.is == ExactlyOnce {
 		s.onlyBatch(f.delivery.node, "a group that processes exactly once")
