@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/service"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A Party is a node of the cluster, or all clients.
@@ -146,7 +147,7 @@ type Executor struct {
 	failed   []error
 
 	ofServices []*scenarios.Fault // that stand, and let instances run
-	running    sync.WaitGroup
+	running    bug.WaitGroup
 	tasks      []Task
 	removed    []int              // brokers
 	operator   *operator.Operator // nil: the cluster has none
