@@ -145,6 +145,9 @@ func settled(objectives []result.ObjectiveResult, n int) bool {
 
 // once runs a scenario until it is done or time is up. More says how many runs there shall be.
 func (e *examiner) once(ctx context.Context, spec *scenarios.Spec, called string, more func(*result.Set) int) (*result.Set, error) {
+	if err := planes([]*scenarios.Spec{spec}, e.o.plane); err != nil {
+		return nil, err
+	}
 	limited, cancel := context.WithDeadline(ctx, e.ends)
 	defer cancel()
 	shown := *spec

@@ -32,10 +32,8 @@ func (s *session) carried(given func(flag string) bool, o *planOptions) error {
 			return usage(fmt.Errorf("--disk %s: write a size such as 2TB", o.disk))
 		}
 	}
-	for i := range c.Brokers {
-		if h := c.Brokers[i].Hardware; *h != *c.Brokers[0].Hardware {
-			return errors.New("its brokers have different machines, which this arithmetic does not know; `kafkasim run` does")
-		}
+	if err := checkSameHardware(c); err != nil {
+		return usage(err)
 	}
 	json, err := s.files.create(o.json)
 	if err != nil {
@@ -52,6 +50,16 @@ func (s *session) carried(given func(flag string) bool, o *planOptions) error {
 	page := render.PlanPage{Answer: sentence, Parts: []string{"kafkasim " + version}, Sections: pageSections(parts), Scenario: string(l.file.source)}
 	return errors.Join(s.answerAsText(o, planText(sentence, parts, s.width())), s.answerAsJSON(o, json, clusterJSON(spec, q, &b)),
 		o.page.write(s, o.quiet, func(w io.Writer) error { return render.PlanHTML(w, &page) }))
+}
+
+// checkSameHardware returns an error if the brokers of a cluster differ in their hardware.
+func checkSameHardware(c *scenarios.Cluster) error {
+	for i := range c.Brokers {
+		if *c.Brokers[i].Hardware != *c.Brokers[0].Hardware {
+			return errors.New("plan needs the same hardware for all brokers; use `kafkasim run` for a mixed cluster")
+		}
+	}
+	return nil
 }
 
 // clusterParts say what a cluster carries, what breaks first, and what helps.

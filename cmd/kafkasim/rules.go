@@ -60,15 +60,23 @@ func ruleProblems(spec *scenarios.Spec) []scenarios.Problem {
 	return problems
 }
 
+// checkAlertsSupported returns an error if a scenario has alert rules and its model cannot evaluate them.
+func checkAlertsSupported(spec *scenarios.Spec, asked string) error {
+	if plane, err := models.ChoosePlane(spec, asked); len(spec.Alerts) == 0 || err != nil || plane != "years" {
+		return nil //nolint:nilerr // the simulation reports that no model runs the scenario
+	}
+	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; leave them out, "+
+		"or see how often they fire without a cause with `kafkasim alerts --judge`", spec.Name)
+}
+
 // withAlerts evaluates a scenario's rules in each of its runs.
 func withAlerts(simulate models.Simulator) models.Simulator {
 	return func(ctx context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
 		if len(spec.Alerts) == 0 {
 			return simulate(ctx, spec, options)
 		}
-		if plane, err := models.ChoosePlane(spec, options.Plane); err == nil && plane == "years" {
-			return nil, usage(fmt.Errorf("scenario %s: alert rules are evaluated in seconds and days, and years have no scrapes; leave them out, "+
-				"or see how often they fire without a cause with `kafkasim alerts --judge`", spec.Name))
+		if err := checkAlertsSupported(spec, options.Plane); err != nil {
+			return nil, usage(err)
 		}
 		rules, problems := alerts.Read(spec.Alerts)
 		switch err := scrape.Affordable(spec); {
