@@ -1,0 +1,202 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/generate"
+	"github.com/kafkasim/kafkasim/internal/shrink"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+const scenarioFile = "generated.yaml"
+
+// TestGeneratedPairs takes each pair of features and faults through each model, with run, compare,
+// check and plan --cluster. make test runs the first rows of each covering array, and make long all.
+// To repeat one row: KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v.
+func TestGeneratedPairs(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	for name, sample := range map[string]int{"batch": 6, "flow": 4, "years": 1, "plan": 6} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			search, row := newSearch(t, name), 0
+			for s := range search.catalog.Pairwise(search.target) {
+				if s.Rejection != nil {
+					search.checkRejected(t, s)
+					continue
+				}
+				commands := search.commands(row)
+				t.Run(fmt.Sprint(row), func(t *testing.T) { search.checkAnswered(t, s, commands) })
+				if row++; row == sample && !effort.Choose(false, false, true) {
+					break
+				}
+			}
+		})
+	}
+}
+
+// TestGeneratedScenarios runs scenarios with a few random features each.
+func TestGeneratedScenarios(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	for model, count := range map[string]int{"batch": effort.Choose(0, 20, 900), "flow": effort.Choose(0, 6, 200)} {
+		search := newSearch(t, model)
+		for seed := range count {
+			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
+				search.checkAnswered(t, search.catalog.Random(search.target, uint64(seed)), search.commands(seed)[:1])
+			})
+		}
+	}
+}
+
+// A search tries generated scenarios with one model, or with plan --cluster. Each has scenarios of
+// its own, so that a feature that it rejects does not hide the other features of a scenario.
+type search struct {
+	name    string // a value of --plane, or "plan"
+	catalog *generate.Catalog
+	target  generate.Target
+	shrunk  sync.Map // by error message: each kind of failure is shrunk once
+}
+
+func newSearch(t *testing.T, name string) *search {
+	t.Helper()
+	catalog, err := generate.NewCatalog()
+	if err != nil {
+		t.Fatal(err)
+	}
+	target := generate.Target{Model: name, Accepts: func(spec *scenarios.Spec) error {
+		_, err := models.ChoosePlane(spec, name)
+		return cmp.Or(err, checkAlertsSupported(spec, name))
+	}}
+	if name == "plan" {
+		target = generate.Target{Model: "batch", Accepts: func(spec *scenarios.Spec) error {
+			_, err := models.ChoosePlane(spec, "auto")
+			if err == nil && len(spec.Producers) > 0 { // without producers, plan assumes a load
+				err = new(plan.Demand).FillFrom(spec)
+			}
+			return cmp.Or(err, checkSameHardware(&spec.Clusters[0]))
+		}}
+	}
+	return &search{name: name, catalog: catalog, target: target}
+}
+
+// commands returns the commands to try a scenario with. Pages take longer to draw than most
+// scenarios take to simulate, so only every eighth scenario gets them.
+func (s *search) commands(row int) [][]string {
+	outputs := []string{"--quiet", "--json", "out.json"}
+	if row%8 == 0 {
+		outputs = append(outputs, "--report", "out.html")
+	}
+	if s.name == "plan" {
+		return [][]string{append([]string{"plan", "--cluster", scenarioFile}, outputs...)}
+	}
+	return [][]string{
+		append([]string{"run", scenarioFile, "--plane", s.name, "--full", "--explain"}, outputs...),
+		append([]string{"compare", scenarioFile, "--plane", s.name, "--runs", "2", "--set-b", "drain=45 s"}, outputs...),
+		{"check", scenarioFile, "--plane", s.name, "--quiet", "--max-time", "1s", "--summary", "out.md"},
+	}
+}
+
+// checkRejected: each command rejects a scenario that it cannot answer, and names the reason.
+func (s *search) checkRejected(t *testing.T, scenario generate.Scenario) {
+	t.Helper()
+	dir := writeScenario(t, s.catalog.Files, scenario.Text)
+	reason := regexp.MustCompile(`^(generated.yaml[:\d]*|scenario generated:) `).ReplaceAllString(scenario.Rejection.Error(), "")
+	for _, args := range s.commands(1) {
+		for i, arg := range args {
+			if arg == scenarioFile || strings.HasPrefix(arg, "out.") {
+				args[i] = filepath.Join(dir, arg)
+			}
+		}
+		var output strings.Builder
+		code := run(t.Context(), args, strings.NewReader(""), io.Discard, &output)
+		if code != exitInvalid && code != exitUsage || !strings.Contains(strings.Join(strings.Fields(output.String()), " "), reason) {
+			t.Errorf("%s of %v: exit code %d, want a rejection with the reason %q:\n%s", args[0], scenario.Features, code, reason, &output)
+		}
+	}
+}
+
+// checkAnswered: each command answers a scenario that the target accepts. make long shrinks a failure.
+func (s *search) checkAnswered(t *testing.T, scenario generate.Scenario, commands [][]string) {
+	t.Helper()
+	t.Parallel()
+	for _, args := range commands {
+		output, err := tryCommand(t, s.catalog.Files, scenario.Text, args...)
+		if err == nil {
+			continue
+		}
+		text := scenario.Text
+		if _, seen := s.shrunk.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errLimit) && effort.Choose(false, false, true) {
+			text = shrink.YAML(text, func(smaller string) bool {
+				if s.catalog.Check(s.target, smaller) != nil {
+					return false
+				}
+				_, again := tryCommand(t, s.catalog.Files, smaller, args...)
+				return again != nil && again.Error() == err.Error()
+			})
+		}
+		t.Fatalf("kafkasim %s: %v\n%s\n%s", strings.Join(args, " "), err, text, output)
+	}
+}
+
+func writeScenario(t *testing.T, files []scenarios.File, text string) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	for _, f := range append(slices.Clone(files), scenarios.File{Name: scenarioFile, Text: text}) {
+		if err := os.WriteFile(filepath.Join(dir, f.Name), []byte(f.Text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+var (
+	errLimit    = errors.New("over the limit of 1 GB and 2 minutes of CPU time")
+	errRejected = errors.New("the scenario is rejected")
+)
+
+// tryCommand runs a command on a scenario in a process of its own. It returns an error unless the
+// command gives an answer, within the limits and without a misprinted number.
+func tryCommand(t *testing.T, files []scenarios.File, text string, args ...string) (output string, err error) {
+	t.Helper()
+	// The limit on address space ends a runaway process before the machine has no memory left.
+	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim "$@"`, "sh"}, args...)...)
+	cmd.Dir = writeScenario(t, files, text)
+	cmd.Env = append(os.Environ(), "GOGC=100") // Go's default; the Makefile raises it for the tests themselves
+	printed, _ := cmd.CombinedOutput()         // the exit code is checked below
+	output = string(printed)
+	state := cmd.ProcessState
+	peak := state.SysUsage().(*syscall.Rusage).Maxrss << 10 // Linux reports KiB
+	t.Logf("%s: exit code %d, %.2f s, %d MB", args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
+	misprint := regexp.MustCompile(`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`)
+	written, readErr := os.ReadFile(filepath.Join(cmd.Dir, "out.json"))
+	switch code := state.ExitCode(); {
+	case peak > 1e9 || !state.Exited():
+		return output, errLimit
+	case code == exitInvalid:
+		return output, errRejected
+	case code != exitDone && code != exitFailed && code != exitInconclusive:
+		return output, fmt.Errorf("exit code %d%s", code, regexp.MustCompile(` \(\S+\.go:\d+\)`).FindString(output))
+	case misprint.MatchString(output):
+		return output, fmt.Errorf("the output contains %q", misprint.FindString(output))
+	case slices.Contains(args, "out.json") && (readErr != nil || !json.Valid(written)):
+		return output, errors.New("the JSON file is missing or not valid")
+	}
+	return output, nil
+}

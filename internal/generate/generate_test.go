@@ -1,0 +1,117 @@
+package generate
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+func newCatalog(t *testing.T) *Catalog {
+	t.Helper()
+	c, err := NewCatalog()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func targetFor(model string) Target {
+	return Target{model, func(spec *scenarios.Spec) error {
+		_, err := models.ChoosePlane(spec, model)
+		return err
+	}}
+}
+
+// collect records the keys and values of a document, as "path" and "path=value".
+func collect(seen map[string]bool, path string, value any) {
+	switch value := value.(type) {
+	case object:
+		for key, nested := range value {
+			seen[join(path, key)] = true
+			if entries, byName := nested.(object); byName && path == "" && key == "services" {
+				nested = slices.Collect(maps.Values(entries))
+			}
+			collect(seen, join(path, key), nested)
+		}
+	case []any:
+		for _, item := range value {
+			collect(seen, path, item)
+		}
+	default:
+		seen[fmt.Sprintf("%s=%v", path, value)] = true
+	}
+}
+
+func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	c := newCatalog(t)
+	seen := map[string]bool{}
+	for i, f := range c.features {
+		for seed := range uint64(3) { // no key has more than three names
+			s := c.combine(targetFor("batch"), seed, []int{i})
+			if _, problems := scenarios.ParseFiles(f.name, []byte(s.Text), nil, scenarios.ReadFiles(c.Files)); len(problems) > 0 {
+				t.Errorf("the feature %q is not valid: %s", f.name, problems[0].Message)
+				break
+			}
+			collect(seen, "", s.document)
+		}
+	}
+	wanted := slices.Collect(maps.Keys(c.vocabulary.keys))
+	for path, values := range c.vocabulary.enums {
+		for _, value := range values {
+			wanted = append(wanted, path+"="+value)
+		}
+	}
+	if !slices.Contains(wanted, "faults.kind=broker_crash") || !slices.Contains(wanted, "services.time.p99") {
+		t.Fatalf("the schema was not read correctly: %v", wanted)
+	}
+	for _, name := range slices.Sorted(slices.Values(wanted)) {
+		if !seen[name] {
+			t.Errorf("%s is never generated; add it to features.yaml", name)
+		}
+	}
+}
+
+func TestPairwiseCoversEveryPair(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	c := newCatalog(t)
+	if every := effort.Choose(6, 6, 1); every > 1 { // a part of the features takes a fraction of the time
+		var kept []feature
+		for i := 0; i < len(c.features); i += every {
+			kept = append(kept, c.features[i])
+		}
+		c.setFeatures(kept)
+	}
+	for _, model := range []string{"batch", "flow", "years"} {
+		together, rejectedAlone := map[[2]string]bool{}, map[string]bool{}
+		accepted, rejected := 0, 0
+		for s := range c.Pairwise(targetFor(model)) {
+			if s.Rejection == nil {
+				accepted++
+			} else if rejected++; len(s.Features) > 2 {
+				t.Errorf("%s: a rejected scenario hides other pairs: %v", model, s.Features)
+			}
+			rejectedAlone[s.Features[0]] = rejectedAlone[s.Features[0]] || len(s.Features) == 1
+			for _, a := range s.Features {
+				for _, b := range s.Features {
+					together[[2]string{a, b}] = true
+				}
+			}
+		}
+		for i, a := range c.features {
+			for _, b := range c.features[:i] {
+				if !together[[2]string{a.name, b.name}] && !rejectedAlone[a.name] && !rejectedAlone[b.name] && !conflicts(a.patch, b.patch) {
+					t.Errorf("%s: %q and %q are never combined", model, a.name, b.name)
+				}
+			}
+		}
+		t.Logf("%s: %d features, %d accepted and %d rejected scenarios", model, len(c.features), accepted, rejected)
+	}
+}
