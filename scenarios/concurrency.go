@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,9 +23,18 @@ func (g *Group) Pods() int { return g.PodsFor(g.Members) }
 // MostPods is the largest number of pods that the group can have.
 func (g *Group) MostPods() int { return g.PodsFor(g.MostMembers()) }
 
-// ConsumersOf returns the numbers of a pod's consumers as a half-open range. All numbers start at 0.
-func (g *Group) ConsumersOf(pod int) (first, end int) {
-	return pod * g.PerPod(), (pod + 1) * g.PerPod()
+// PodOf is the pod that runs a consumer. Both are numbered from 0.
+func (g *Group) PodOf(consumer int) int { return consumer / g.PerPod() }
+
+// ConsumersOf yields the numbers of a pod's consumers.
+func (g *Group) ConsumersOf(pod int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for i := range g.PerPod() {
+			if !yield(pod*g.PerPod() + i) {
+				return
+			}
+		}
+	}
 }
 
 // MembersValue is the value of the scenario's members key that starts the group with this many pods.
@@ -41,16 +51,15 @@ func (g *Group) Size(pods int) string { return GroupSize(pods, pods, g.Concurren
 // GroupSize describes a range of group sizes: "1 to 8 members", or "8 pods (24 consumers)" if each pod
 // runs several consumers.
 func GroupSize(least, most, concurrency int) string {
-	span := func(factor int, noun string) string {
-		if least == most {
-			return count(most*factor, noun)
-		}
-		return spellWhole(int64(least*factor)) + " to " + count(most*factor, noun)
+	switch {
+	case least != most && concurrency > 1:
+		return GroupSize(least, least, concurrency) + " to " + GroupSize(most, most, concurrency)
+	case least != most:
+		return spellWhole(int64(least)) + " to " + count(most, "member")
+	case concurrency > 1:
+		return fmt.Sprintf("%s (%s)", count(most, "pod"), count(most*concurrency, "consumer"))
 	}
-	if concurrency <= 1 {
-		return span(1, "member")
-	}
-	return fmt.Sprintf("%s (%s)", span(1, "pod"), span(concurrency, "consumer"))
+	return count(most, "member")
 }
 
 // members resolves the size of a group. The members key counts pods only beside the scenario's own

@@ -179,6 +179,9 @@ func (r *reader) framework(group *node) {
 	at := named.at
 	at.within, at.by = of.name, of.name
 	for _, h := range of.byItself(consumerPlace, nil) {
+		if h.kafka == "partition.assignment.strategy" && group.get("protocol") != nil {
+			continue
+		}
 		config.entries = append(config.entries, entry{h.kafka, at, &node{kind: scalarNode, at: at, text: h.value}})
 	}
 }

@@ -149,7 +149,7 @@ func (d *Drill) steady(duration time.Duration, level func(*scenarios.Curve) unit
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Autoscaler != nil {
 			const busy = 0.7
-			g.Members = max(1, min(g.MostMembers(), max(g.Members, int(math.Ceil(work(spec, g)/busy)))))
+			g.Members = g.PerPod() * max(1, min(g.MostPods(), max(g.Pods(), g.PodsFor(int(math.Ceil(work(spec, g)/busy))))))
 		}
 	}
 	spec.Replications = d.Runs

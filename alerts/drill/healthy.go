@@ -151,12 +151,12 @@ func (d *Drill) restart(of scenarios.Target, at time.Duration) scenarios.Fault {
 // deploy restarts the members of a group.
 func (d *Drill) deploy(group scenarios.Target, at time.Duration) (all []scenarios.Fault) {
 	g, f := &d.base.Groups[group.Group], d.restart(group, at)
-	if g.Members <= largeGroup || g.Autoscaler != nil {
+	if g.Pods() <= largeGroup || g.Autoscaler != nil {
 		return []scenarios.Fault{f}
 	}
 	for m := range g.Members {
 		group.Node = m + 1
-		wave := time.Duration(m*waves/g.Members) * (f.Duration + g.Startup + f.Pause)
+		wave := time.Duration(g.PodOf(m)*waves/g.Pods()) * (f.Duration + g.Startup + f.Pause)
 		all = append(all, scenarios.Fault{At: at + wave, Kind: scenarios.ConsumerStop, Target: group, Duration: f.Duration, Topic: -1})
 	}
 	return all

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -105,7 +106,7 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 		}
 		words := scenarios.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings)))
 		if v.Valid {
-			words += name + ": valid\n"
+			words += name + ": valid\n" + podLines(spec)
 		}
 		if err := s.print([]byte(words)); err != nil {
 			return err
@@ -139,4 +140,19 @@ func (s *session) printJSON(v any) error {
 	}
 	_, err = s.stdout.Write(append(text, '\n'))
 	return err
+}
+
+// podLines lists the size of each group whose pods run several consumers.
+func podLines(spec *scenarios.Spec) string {
+	var lines strings.Builder
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; g.Concurrency > 1 {
+			least := g.Pods()
+			if g.Autoscaler != nil {
+				least = g.Autoscaler.Min
+			}
+			fmt.Fprintf(&lines, "  group %s: concurrency %d, %s\n", g.Name, g.Concurrency, scenarios.GroupSize(least, g.MostPods(), g.Concurrency))
+		}
+	}
+	return lines.String()
 }

@@ -3,6 +3,7 @@ package fault
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -64,28 +65,41 @@ func (e *Executor) clientsOf(t *scenarios.Target) (names []Client) {
 	return names
 }
 
-// deploy restarts the members of a group one after the other. The pause begins when one has joined again.
+// deploy restarts the pods of a group one after the other. The pause begins when all consumers of a
+// pod have joined again. Each consumer is a process of its own.
 func (e *Executor) deploy(ctx context.Context, i int, f *scenarios.Fault) error {
-	for k, name := range e.clientsOf(&f.Target) {
-		p, err := e.site.Client(name)
-		if err != nil {
-			return err
+	first := true
+	for names := range slices.Chunk(e.clientsOf(&f.Target), e.spec.Groups[f.Target.Group].PerPod()) {
+		var pod []Process
+		for _, name := range names {
+			p, err := e.site.Client(name)
+			if err != nil {
+				return err
+			}
+			at, err := p.Leave()
+			if err != nil {
+				return err
+			}
+			if first {
+				e.happened(i, at, nil)
+			}
+			pod, first = append(pod, p), false
 		}
-		at, err := p.Leave()
-		if err != nil {
-			return err
-		}
-		if k == 0 {
-			e.happened(i, at, nil)
-		}
-		if !e.await(ctx, func() (bool, error) { return !p.Running(), nil }) || !SleepUntil(ctx, time.Now().Add(f.Duration)) {
+		stopped := func() (bool, error) { return !slices.ContainsFunc(pod, Process.Running), nil }
+		if !e.await(ctx, stopped) || !SleepUntil(ctx, time.Now().Add(f.Duration)) {
 			return nil
 		}
-		if at, err = p.Start(); err != nil {
-			return err
+		for _, p := range pod {
+			at, err := p.Start()
+			if err != nil {
+				return err
+			}
+			e.note(i, func(a *Applied) { a.Healed = at })
 		}
-		e.note(i, func(a *Applied) { a.Healed = at })
-		if !e.await(ctx, func() (bool, error) { return p.Joined() || !p.Running(), nil }) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
+		joined := func() (bool, error) {
+			return !slices.ContainsFunc(pod, func(p Process) bool { return !p.Joined() && p.Running() }), nil
+		}
+		if !e.await(ctx, joined) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
 			return nil
 		}
 	}

@@ -27,7 +27,7 @@ type scaler struct {
 	members []*client // that there may be
 	rules   autoscale.Scaler
 	startup time.Duration
-	wanted  int
+	wanted  int         // consumers: whole pods
 	joins   []time.Time // when a member that is wanted starts; zero: it has
 	record  autoscale.Record
 
@@ -68,8 +68,8 @@ func (s *scaler) run(ctx context.Context) error {
 			}
 			at := s.rules.Next()
 			d := s.rules.Look(&v)
-			s.record.Add(at, s.wanted, d)
-			if err := s.want(min(d.Members, len(s.members))); err != nil {
+			s.record.Add(at, v.Members, d)
+			if err := s.want(min(d.Members*s.site.spec.Groups[s.group].PerPod(), len(s.members))); err != nil {
 				return err
 			}
 		}
@@ -129,12 +129,14 @@ func (s *scaler) start() error {
 
 // look makes the autoscaler's view.
 func (s *scaler) look(ctx context.Context) (autoscale.View, error) {
-	v := autoscale.View{Members: s.wanted}
+	g := &s.site.spec.Groups[s.group]
+	v := autoscale.View{Members: g.PodsFor(s.wanted)}
 	for _, c := range s.members {
 		if c.works() {
 			v.Ready++
 		}
 	}
+	v.Ready = g.PodsFor(v.Ready)
 	now := time.Now()
 	if err := s.journals.look(s.members); err != nil {
 		return v, err

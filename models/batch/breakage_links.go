@@ -111,7 +111,9 @@ func (w *breakage) endpoints(now sim.Time, f *scenarios.Fault, t *scenarios.Targ
 		}
 	case scenarios.TargetNode:
 		for _, m := range w.consumers.nodes.Colocated(now, t.Group) {
-			named = append(named, w.nodeOfMember(m))
+			for number := range w.plan.spec.Groups[m.Group].ConsumersOf(m.Number) {
+				named = append(named, w.nodeOfMember(m.Group, number))
+			}
 		}
 		if len(named) == 0 {
 			why = nodes.Nowhere

@@ -14,14 +14,16 @@ func (w *breakage) loseNode(now sim.Time, i int32, f *scenarios.Fault, a *active
 		return
 	}
 	for _, m := range lost {
-		n := w.nodeOfMember(m)
-		a.nodes = append(a.nodes, n)
-		w.consumers.scaling[m.Group].joins[m.Number] = sim.Never
-		w.tellFault(now, i, n, true)
-		if p := &w.processes[n]; p.paused {
-			w.replanWork(p.pausedAt, now, w.memberOf(n))
+		for number := range w.plan.spec.Groups[m.Group].ConsumersOf(m.Number) {
+			n := w.nodeOfMember(m.Group, number)
+			a.nodes = append(a.nodes, n)
+			w.consumers.scaling[m.Group].joins[number] = sim.Never
+			w.tellFault(now, i, n, true)
+			if p := &w.processes[n]; p.paused {
+				w.replanWork(p.pausedAt, now, w.memberOf(n))
+			}
+			w.crashMember(now, w.memberOf(n))
 		}
-		w.crashMember(now, w.memberOf(n))
 	}
 	w.engine.Schedule(again, evHeal, sim.Entity(i), 0)
 }
@@ -30,18 +32,21 @@ func (w *breakage) loseNode(now sim.Time, i int32, f *scenarios.Fault, a *active
 func (w *breakage) replaceMember(now sim.Time, i memberID) {
 	x := &w.consumers.members[i]
 	if s := &w.consumers.scaling[x.group]; x.number < s.members && s.joins[x.number] == sim.Never {
-		m := nodes.Member{Group: x.group, Number: x.number}
+		m := nodes.Member{Group: x.group, Number: w.groupOf(i).PodOf(x.number)}
 		w.startAt(w.consumers.nodes.Ask(now, m), m)
 	}
 }
 
-// startAt starts the process of a member when there is room for it.
+// startAt starts the consumers of a pod when there is room for it.
 func (w *breakage) startAt(room sim.Time, m nodes.Member) {
-	joins := room.Add(w.plan.spec.Groups[m.Group].Startup)
-	w.consumers.scaling[m.Group].joins[m.Number] = joins
-	w.engine.Schedule(joins, evScaled, w.nodeOfMember(m), 0)
+	g := &w.plan.spec.Groups[m.Group]
+	joins := room.Add(g.Startup)
+	for number := range g.ConsumersOf(m.Number) {
+		w.consumers.scaling[m.Group].joins[number] = joins
+		w.engine.Schedule(joins, evScaled, w.nodeOfMember(m.Group, number), 0)
+	}
 }
 
-func (w *breakage) nodeOfMember(m nodes.Member) nodeID {
-	return nodeID(w.plan.memberAt + w.plan.groups[m.Group].first + m.Number)
+func (w *breakage) nodeOfMember(group, number int) nodeID {
+	return nodeID(w.plan.memberAt + w.plan.groups[group].first + number)
 }

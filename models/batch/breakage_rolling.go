@@ -13,8 +13,9 @@ import (
 // A rollingState is where a rolling restart stands.
 type rollingState struct {
 	next    int
-	current nodeID // broker or member being restarted, or -1
-	down    bool   // its process is gone and its down time runs
+	current nodeID   // broker or member being restarted, or -1
+	pod     []nodeID // the members that restart together with current
+	down    bool     // its process is gone and its down time runs
 
 	finished bool
 }
@@ -27,7 +28,7 @@ func (w *breakage) noteUnfinished() {
 		if f.Kind == scenarios.RollingRestart && a.begun && !s.finished {
 			done, what := s.next, "brokers"
 			if s.current >= 0 {
-				done--
+				done -= max(1, len(s.pod))
 			}
 			if f.Target.Kind == scenarios.TargetMember {
 				what = "members"
@@ -92,29 +93,48 @@ func (w *breakage) rollBroker(now sim.Time, f *scenarios.Fault, a *activeFault, 
 	return look
 }
 
-// rollMember does the same with the members of a group. One that its autoscaler does without meanwhile is
-// not waited for.
+// rollMember takes the next step with the pods of a group, and returns when to look again. A pod that the
+// autoscaler removes meanwhile is not waited for.
 func (w *breakage) rollMember(now sim.Time, f *scenarios.Fault, a *activeFault, s *rollingState, look time.Duration) time.Duration {
 	if s.current < 0 {
-		s.current = a.nodes[s.next]
-		s.next++
-		w.stopMember(now, w.memberOf(s.current))
-		w.moveTask(now, f, s.current)
+		s.current, s.pod = a.nodes[s.next], w.firstPod(a.nodes[s.next:])
+		s.next += len(s.pod)
+		for _, n := range s.pod {
+			w.stopMember(now, w.memberOf(n))
+			w.moveTask(now, f, n)
+		}
 		return look
 	}
-	i := w.memberOf(s.current)
-	m := &w.consumers.members[i]
+	g := w.groupOf(w.memberOf(s.current))
+	stopped, settled := true, true
+	for _, n := range s.pod {
+		m := &w.consumers.members[w.memberOf(n)]
+		stopped = stopped && m.down
+		if s.down && m.down && !g.MovesTasks() && w.consumers.scaling[m.group].wants(now, m.number) {
+			w.startMember(now, w.memberOf(n))
+			settled = false
+		}
+		settled = settled && (m.down || m.machine.State() == groups.MemberStable)
+	}
 	switch {
-	case !s.down && m.down:
+	case !s.down && stopped:
 		s.down = true
-		return f.Duration + w.groupOf(i).Startup
-	case s.down && m.down && !w.groupOf(i).MovesTasks() && w.consumers.scaling[m.group].wants(now, m.number):
-		w.startMember(now, i)
-	case s.down && (m.down || m.machine.State() == groups.MemberStable):
+		return f.Duration + g.Startup
+	case s.down && settled:
 		s.current, s.down = -1, false
 		return f.Pause
 	}
 	return look
+}
+
+// firstPod returns the leading members of a sorted list that run in the same pod.
+func (w *breakage) firstPod(members []nodeID) []nodeID {
+	podOf := func(n nodeID) int { return w.groupOf(w.memberOf(n)).PodOf(w.consumers.members[w.memberOf(n)].number) }
+	end := 1
+	for end < len(members) && podOf(members[end]) == podOf(members[0]) {
+		end++
+	}
+	return members[:end]
 }
 
 // groupOf is the group of a member, as the scenario has it.

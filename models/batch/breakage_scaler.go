@@ -18,7 +18,7 @@ import (
 type scaling struct {
 	group   int
 	scaler  autoscale.Scaler // nil: nothing changes the group
-	members int              // that are wanted
+	members int              // consumers that are wanted: whole pods
 	joins   []sim.Time       // by number: when its process has started
 	record  autoscale.Record
 
@@ -53,23 +53,26 @@ func (s *scaling) plan(w *world) {
 func (s *scaling) look(w *world, now sim.Time) {
 	s.see(w, now)
 	d := s.scaler.Look(&s.view)
-	s.record.Add(now.Sub(sim.Time(prologue)), s.members, d)
+	s.record.Add(now.Sub(sim.Time(prologue)), s.view.Members, d)
 	s.ask(w, now, d.Members)
 	s.plan(w)
 }
 
-// ask wants so many members from now on. Whoever is frozen hears of it when it goes on.
-func (s *scaling) ask(w *world, now sim.Time, members int) {
-	members = min(members, len(s.joins))
-	before := s.members
-	s.members = members
+// ask wants so many pods from now on. Whoever is frozen hears of it when it goes on.
+func (s *scaling) ask(w *world, now sim.Time, pods int) {
+	g := &w.plan.spec.Groups[s.group]
+	pods = min(pods, g.MostPods())
+	before := g.PodsFor(s.members)
+	s.members = pods * g.PerPod()
 	first := w.plan.memberAt + w.plan.groups[s.group].first
-	for n := before; n < members; n++ {
+	for n := before; n < pods; n++ {
 		m := nodes.Member{Group: s.group, Number: n}
 		w.startAt(w.consumers.nodes.Ask(now, m), m)
 	}
-	for n := before - 1; n >= members; n-- {
-		w.engine.Schedule(now, evScaled, sim.Entity(first+n), 0)
+	for n := before - 1; n >= pods; n-- {
+		for i := range g.ConsumersOf(n) {
+			w.engine.Schedule(now, evScaled, sim.Entity(first+i), 0)
+		}
 		if next, moved := w.consumers.nodes.Release(now, nodes.Member{Group: s.group, Number: n}); moved {
 			w.startAt(next.At, next.Member)
 		}
@@ -96,8 +99,8 @@ func (s *scaling) follow(w *world, now sim.Time, i memberID) {
 
 // see looks at the group as an admin client does, and at what its members say of themselves.
 func (s *scaling) see(w *world, now sim.Time) {
-	v := &s.view
-	v.Members, v.Ready, v.Processed, v.Busy = s.members, 0, 0, 0
+	v, g := &s.view, &w.plan.spec.Groups[s.group]
+	v.Members, v.Ready, v.Processed, v.Busy = g.PodsFor(s.members), 0, 0, 0
 	_, v.LagTime = w.lagNow(now, s.group)
 	s.offsets(w)
 	var done workDone
@@ -111,6 +114,7 @@ func (s *scaling) see(w *world, now sim.Time) {
 			there += now.Sub(max(s.looked, s.joins[n]))
 		}
 	}
+	v.Ready = g.PodsFor(v.Ready)
 	if since := now.Sub(s.looked); since > 0 {
 		v.Processed = float64(done.records-s.done.records) / since.Seconds()
 	}

@@ -164,7 +164,7 @@ func TestFirstAssignmentOfAnEmptyGroup(t *testing.T) {
 		}
 		first := sim.Never
 		a.set(t).follows(func(w *world, e *sim.Event) {
-			if w.observed.delivered > 0 {
+			if first == sim.Never && slices.ContainsFunc(w.records, func(r record) bool { return r.done != 0 }) {
 				first = min(first, e.At)
 			}
 		}, steps...)

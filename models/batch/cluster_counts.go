@@ -35,7 +35,6 @@ type observed struct {
 	load       loadMeter
 	lagPeak    []lagPeak // by group
 	acked      int64
-	delivered  int64 // processed by every group that reads them
 	series     series
 	age        []stats.Sketch // view.age of what is published, by who calls services
 
@@ -178,7 +177,7 @@ func (w *cluster) noteProcessed(at sim.Time, group int, p *polledRecord) {
 	}
 	r.done |= bit
 	if mask := w.plan.topics[w.plan.partitions[w.batches[p.batch].partition].topic].groupBits; r.done&mask == mask && w.plan.producers[w.batches[p.batch].producer].member < 0 {
-		w.observed.delivered++
+		w.observed.series.countDelivered(at)
 	}
 	if r.at >= w.observed.warmupEnds {
 		w.observed.delivery[read.reading].Add(int64(at.Sub(r.at)), 1)

@@ -37,10 +37,13 @@ type series struct {
 	before moved     // at the last point
 	loads  []traffic // by broker that has lines, at the last point
 	lag    [][]int32 // by group and place in its flat list: the line of its committed lag, or -1
+
+	sampled   sim.Time // the time of the last point
+	delivered int64    // records that were processed after the last point
 }
 
 // moved counts records and requests until now.
-type moved struct{ generated, acked, delivered, requests, answered int64 }
+type moved struct{ generated, acked, requests, answered int64 }
 
 // traffic counts the bytes that a broker has received, sent and written until now.
 type traffic struct{ in, out, written int64 }
@@ -64,6 +67,17 @@ func newSeries(grid *seriesGrid, w *world) series {
 		s.lag = append(s.lag, lines)
 	}
 	return s
+}
+
+// countDelivered counts a record that was processed at a time. Records are reported when their poll
+// ends, so the time may belong to a point that has been sampled already.
+func (s *series) countDelivered(at sim.Time) {
+	if at > s.sampled {
+		s.delivered++
+		return
+	}
+	point := max(0, (at.Sub(sim.Time(prologue))+s.grid.step-1)/s.grid.step)
+	s.lines[s.at.Delivered()].Values[point] += 1 / s.grid.step.Seconds()
 }
 
 // sampleCommitted takes how far a group's committed offsets are behind.
@@ -96,6 +110,7 @@ func (w *world) sampleSeries(now sim.Time) {
 	for i := range w.plan.spec.Services {
 		s.lines[s.at.Service(i)].Values[s.next] = w.services.Busy(i)
 	}
+	s.sampled = sim.Time(prologue).Add(time.Duration(s.next) * s.grid.step)
 	s.next++
 }
 
@@ -110,12 +125,12 @@ func (w *world) sampleRates() {
 	n := w.recordsSoFar()
 	rate(tally.LineGenerated, s.before.generated, n.generated)
 	rate(tally.LineAcked, s.before.acked, n.acked)
-	rate(s.at.Delivered(), s.before.delivered, n.delivered)
+	rate(s.at.Delivered(), 0, s.delivered)
 	if w.services != nil {
 		rate(s.at.Requests(), s.before.requests, n.requests)
 		rate(s.at.Requests()+1, s.before.answered, n.answered)
 	}
-	s.before = n
+	s.before, s.delivered = n, 0
 	for b := range s.loads {
 		br := &w.brokers[b]
 		if s.next > 0 {
@@ -161,9 +176,9 @@ func (w *world) samplePartitions() {
 	s.lines[s.at.UnderMinISR()].Values[at] = float64(underMin)
 }
 
-// recordsSoFar counts what was generated, acknowledged and delivered until now, and requests.
+// recordsSoFar counts what was generated and acknowledged until now, and requests.
 func (w *world) recordsSoFar() moved {
-	n := moved{acked: w.observed.acked, delivered: w.observed.delivered}
+	n := moved{acked: w.observed.acked}
 	for i := range w.plan.own {
 		n.generated += w.observed.producers[i].generated
 	}

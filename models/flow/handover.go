@@ -21,7 +21,7 @@ func (g *readers) takeMoves() {
 		case v.Owns && x.owner == noOwner:
 			x.owner = v.Member
 			// It asks for the committed offset, then for records: two ways there and back.
-			x.ready = max(x.ready, g.state.take(g, v.Partition, v.Member, v.At.Add(4*g.link)))
+			g.restore(v.Partition, v.Member, v.At.Add(4*g.link))
 		case !v.Owns && x.owner == v.Member:
 			g.abandon(v)
 		}
@@ -62,7 +62,7 @@ func (g *readers) handBack(v *crew.Move, m *reader, share float64, left []layer)
 		done = min(1, v.At.Sub(m.begun).Seconds()/m.until.Sub(m.begun).Seconds())
 	}
 	passed := g.spec.Commit == scenarios.CommitBeforeProcessing || lives && v.Commit != sim.Never && g.spec.Client == scenarios.Java
-	passed = passed && g.state == nil
+	passed = passed && (g.state == nil || lives && g.spec.HasWarmups())
 	for i := range m.hand {
 		l := &m.hand[i]
 		part := *l
@@ -119,6 +119,8 @@ func (g *readers) shareOf(p int32, m *reader) float64 {
 func (g *readers) uncommitted(m *reader, v *crew.Move) (done float64, since sim.Time) {
 	since = m.lastCommit(g, v.At)
 	switch {
+	case v.Commit != sim.Never && g.spec.HasWarmups(): // Kafka Streams commits a task when it revokes it
+		return 0, v.At
 	case g.state != nil && m.busy: // a checkpoint counts, and no commit
 		return m.done, since
 	case g.state != nil:
@@ -183,6 +185,7 @@ func (g *readers) withhold(t *trouble) {
 		if n := g.waits(t.partition, g.now); n > smallest {
 			x.left = append(x.left, layer{amount: n, from: x.since, to: g.now, partition: t.partition})
 		}
+		g.noteExpired(x, span{max(x.since, g.now), max(t.lost, g.now)})
 		x.since = t.lost
 	}
 }

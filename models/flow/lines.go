@@ -32,7 +32,6 @@ func (d *day) lines(watches []watch) []result.Series {
 		seconds := d.grid.Step.Seconds()
 		lines[tally.LineGenerated].Values[k] = generated / seconds
 		lines[tally.LineAcked].Values[k] = max(0, offered-d.missing(now)+d.missing(before)) / seconds
-		lines[at.Delivered()].Values[k] = lines[tally.LineAcked].Values[k]
 		for _, x := range d.amiss {
 			if x.from <= now && now < x.to {
 				lines[x.line].Values[k] += float64(x.partitions)
@@ -52,6 +51,7 @@ func (d *day) lines(watches []watch) []result.Series {
 		}
 		d.committedLines(g, lines)
 	}
+	d.deliveredLine(lines[at.Delivered()].Values)
 	d.brokerLines(watches, lines, ends)
 	d.serviceLines(lines)
 	return lines

@@ -77,13 +77,13 @@ func (g *readers) expectFault(f *scenarios.Fault, member int32, at sim.Time) sim
 	return back
 }
 
-// hitAll lets a fault happen to all members that the group has, one after the other if it is a
+// hitAll lets a fault happen to all members that the group has, one pod after the other if it is a
 // rolling one.
 func (g *readers) hitAll(f *scenarios.Fault) {
 	at := g.now
 	for i := range g.wanted() {
 		back := g.expectFault(f, int32(i), at)
-		if f.Kind == scenarios.RollingRestart {
+		if f.Kind == scenarios.RollingRestart && g.spec.PodOf(i+1) != g.spec.PodOf(i) {
 			at = back.Add(f.Pause)
 		}
 	}
@@ -198,6 +198,7 @@ func liveTogether(groups ...*readers) {
 	}
 	for _, g := range groups {
 		g.seen.noteMembers(g)
+		g.seen.progress.mark(g, g.now, g.now) // the final counts hold for all later points
 		g.leave()
 	}
 }
@@ -218,7 +219,7 @@ func (g *readers) next() sim.Time {
 	if len(g.coming) > 0 {
 		next = min(next, g.coming[0].at)
 	}
-	return min(next, g.scaling.next())
+	return min(next, g.scaling.next(), g.state.nextProbe(g.now))
 }
 
 // reach lets the day go on until then, and lets it happen.
@@ -236,6 +237,7 @@ func (g *readers) reach(next sim.Time) {
 	for c := &g.course; len(c.troubles) > 0 && c.troubles[0].from <= g.now; c.troubles = c.troubles[1:] {
 		g.withhold(&c.troubles[0])
 	}
+	g.probe()
 	for g.scaling.next() <= g.now {
 		g.look()
 	}

@@ -16,28 +16,30 @@ type lodging struct {
 	day   *day
 }
 
-func (l *lodging) member(i int32) nodes.Member { return nodes.Member{Group: l.group, Number: int(i)} }
+func (l *lodging) pod(number int) nodes.Member { return nodes.Member{Group: l.group, Number: number} }
 
-// findRoom lets a member start when a node has room for it.
-func (g *readers) findRoom(i int32) {
-	g.startAt(g.lodging.pools.Ask(g.now, g.lodging.member(i)), i)
+// findRoom starts a pod when a node has room for it.
+func (g *readers) findRoom(pod int) {
+	g.startAt(g.lodging.pools.Ask(g.now, g.lodging.pod(pod)), pod)
 }
 
-func (g *readers) startAt(room sim.Time, i int32) {
-	g.expect(memberFault{at: room.Add(g.spec.Startup), member: i, what: memberStarts})
+func (g *readers) startAt(room sim.Time, pod int) {
+	for i := range g.spec.ConsumersOf(pod) {
+		g.expect(memberFault{at: room.Add(g.spec.Startup), member: int32(i), what: memberStarts})
+	}
 }
 
-// cancelStart forgets that a member was going to start.
-func (g *readers) cancelStart(i int32) {
-	g.coming = slices.DeleteFunc(g.coming, func(f memberFault) bool { return f.member == i && f.what == memberStarts })
+// cancelStart cancels the pending start of a pod.
+func (g *readers) cancelStart(pod int) {
+	g.coming = slices.DeleteFunc(g.coming, func(f memberFault) bool { return f.what == memberStarts && g.spec.PodOf(int(f.member)) == pod })
 }
 
-// freeRoom gives the room of a member that is no longer wanted to whoever waits, of any group.
-func (g *readers) freeRoom(i int32) {
-	if next, moved := g.lodging.pools.Release(g.now, g.lodging.member(i)); moved {
+// freeRoom gives the room of a pod that is no longer wanted to a waiting pod of any group.
+func (g *readers) freeRoom(pod int) {
+	if next, moved := g.lodging.pools.Release(g.now, g.lodging.pod(pod)); moved {
 		other := g.lodging.day.groups[next.Group]
-		other.cancelStart(int32(next.Number))
-		other.startAt(next.At, int32(next.Number))
+		other.cancelStart(next.Number)
+		other.startAt(next.At, next.Number)
 	}
 }
 
@@ -49,28 +51,31 @@ func (g *readers) loseNode(fault int) {
 		d.warnings = append(d.warnings, fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.Nowhere))
 	}
 	for _, m := range lost {
-		other, i := d.groups[m.Group], int32(m.Number)
-		other.cancelStart(i)
-		if other.crew.Members[i].Up {
-			other.expect(memberFault{at: g.now, member: i, what: memberDies})
+		other := d.groups[m.Group]
+		other.cancelStart(m.Number)
+		for i := range other.spec.ConsumersOf(m.Number) {
+			if other.crew.Members[i].Up {
+				other.expect(memberFault{at: g.now, member: int32(i), what: memberDies})
+			}
+			other.expect(memberFault{at: again, member: int32(i), what: memberMoves})
 		}
-		other.expect(memberFault{at: again, member: i, what: memberMoves})
 	}
 }
 
 // happenToNode does what a change has to do with nodes, and reports whether that is all.
 func (g *readers) happenToNode(f *memberFault) bool {
-	switch l := &g.lodging; f.what { //nolint:exhaustive // the others happen wherever a member runs
+	l, pod := &g.lodging, g.spec.PodOf(int(f.member))
+	switch f.what { //nolint:exhaustive // the others happen wherever a member runs
 	case nodeIsLost:
 		g.loseNode(f.fault)
 		return true
 	case memberMoves:
-		if int(f.member) < g.wanted() && l.pools.Ready(l.member(f.member)) == sim.Never {
-			g.findRoom(f.member)
+		if int(f.member) < g.wanted() && l.pools.Ready(l.pod(pod)) == sim.Never {
+			g.findRoom(pod)
 		}
 		return true
 	case memberStarts: // the end of another fault does not end the wait for a node
-		return l.pools.Ready(l.member(f.member)) > g.now
+		return l.pools.Ready(l.pod(pod)) > g.now
 	}
 	return false
 }

@@ -171,10 +171,10 @@ func (g *readers) gather() {
 	g.seen.noteMembers(g)
 }
 
-// wanted is how many members the group is to have now.
+// wanted is how many consumers the group is to have now.
 func (g *readers) wanted() int {
 	if g.scaling != nil {
-		return g.scaling.asked
+		return g.scaling.asked * g.spec.PerPod()
 	}
 	return g.spec.Members
 }

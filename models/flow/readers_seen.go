@@ -34,6 +34,8 @@ type readersSeen struct {
 	worst  point         // since the last one
 	last   point         // at the end of the last step
 
+	progress progress
+
 	members    stats.Sketch
 	memberTime time.Duration
 	up         int // members that run
@@ -64,6 +66,7 @@ func (v *readersSeen) mark(g *readers, until sim.Time, lag float64, age time.Dur
 		}
 		v.worst.members = v.up
 		v.points = append(v.points, v.worst)
+		v.progress.mark(g, at, until)
 		v.lags = g.uncommittedAt(v.lags, at, lag)
 		v.worst = point{lag: lag, age: age}
 	}
@@ -83,6 +86,7 @@ func (v *readersSeen) noteMembers(g *readers) {
 			v.up++
 		}
 	}
+	v.progress.mostUp = max(v.progress.mostUp, v.up)
 	g.repace()
 }
 

@@ -15,7 +15,7 @@ type scaling struct {
 	record  autoscale.Record
 	view    autoscale.View
 	offsets []autoscale.Offsets // by partition; nil: it does not look at them
-	asked   int                 // members that run or start
+	asked   int                 // pods that run or start
 	looked  sim.Time            // the last time
 	brought []float64           // until then, by stream
 	rates   []float64           // in the look at hand, by stream
@@ -32,7 +32,7 @@ func newScaling(config *scenarios.Group, streams, partitions int, seed uint64) *
 	}
 	s := &scaling{
 		scaler:  autoscale.Begin(config.Name, config.Autoscaler, seed),
-		asked:   config.Members,
+		asked:   config.Pods(),
 		brought: make([]float64, streams), rates: make([]float64, streams), ages: make([]float64, config.MostMembers()),
 	}
 	if autoscale.SeesPartitions(config.Autoscaler) {
@@ -55,19 +55,20 @@ func (g *readers) look() {
 	g.see()
 	d := s.scaler.Look(&s.view)
 	s.record.Add(time.Duration(g.now), s.asked, d)
-	for s.asked < d.Members && s.asked < len(g.members) {
-		g.findRoom(int32(s.asked))
+	for s.asked < d.Members && s.asked < g.spec.MostPods() {
+		g.findRoom(s.asked)
 		s.asked++
 	}
 	for s.asked > d.Members && s.asked > 0 {
 		// Kubernetes takes those first that are not ready, then the youngest (ActivePodsWithRanks
 		// in pkg/controller/controller_utils.go).
 		s.asked--
-		i := int32(s.asked)
-		g.cancelStart(i)
-		g.freeRoom(i)
-		if g.crew.Members[i].Up {
-			g.happen(&memberFault{at: g.now, member: i, what: memberLeaves})
+		g.cancelStart(s.asked)
+		g.freeRoom(s.asked)
+		for i := range g.spec.ConsumersOf(s.asked) {
+			if g.crew.Members[i].Up {
+				g.happen(&memberFault{at: g.now, member: int32(i), what: memberLeaves})
+			}
 		}
 	}
 }
@@ -84,11 +85,11 @@ func (g *readers) see() {
 	}
 	waits, _ := g.behind(g.now)
 	seconds := g.now.Sub(s.looked).Seconds()
-	v.Members, v.Ready, v.LagTime = s.asked, g.seen.up, g.age()
+	v.Members, v.Ready, v.LagTime = s.asked, g.spec.PodsFor(g.seen.up), g.age()
 	v.Processed, v.Busy = 0, 0
 	if seconds > 0 && v.Ready > 0 {
 		v.Processed = max(0, arrived+s.waited-waits) / seconds
-		v.Busy = min(1, v.Processed/g.capacity(&reader{slow: 1})/float64(v.Ready))
+		v.Busy = min(1, v.Processed/g.capacity(&reader{slow: 1})/float64(g.seen.up))
 	}
 	s.looked, s.waited = g.now, waits
 	switch {

@@ -15,6 +15,8 @@ type keeper struct {
 	load  time.Duration // of the part of one partition
 	parts []keptPart    // by partition
 	free  []sim.Time    // by member: it has loaded all that it was to load
+	// streams replaces parts and free in a Kafka Streams group; nil in any other.
+	streams *taskStores
 }
 
 // A keptPart is who has loaded the state of a partition last.
@@ -29,10 +31,14 @@ func (g *readers) newKeeper() *keeper {
 	if state == nil {
 		return nil
 	}
-	return &keeper{
+	k := &keeper{
 		load:  state.Restore.TimeFor(state.Size / unit.Bytes(len(g.parts))),
 		parts: make([]keptPart, len(g.parts)), free: make([]sim.Time, g.spec.MostMembers()),
 	}
+	if g.spec.HasWarmups() {
+		k.streams = g.newTaskStores(k.load)
+	}
+	return k
 }
 
 // has notes that a member has a partition's state.
@@ -40,6 +46,15 @@ func (k *keeper) has(g *readers, p, member int32) {
 	if k != nil {
 		k.parts[p] = keptPart{member, g.crew.Members[member].Life}
 	}
+}
+
+// restore delays a partition that a member gets at a time until the member has its state.
+func (g *readers) restore(p, member int32, at sim.Time) {
+	if g.spec.HasWarmups() {
+		g.state.streams.take(int(p), int(member), at)
+		return
+	}
+	g.parts[p].ready = max(g.parts[p].ready, g.state.take(g, p, member, at))
 }
 
 // take lets a member load a partition's state, one after the other, and returns when it has

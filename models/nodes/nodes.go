@@ -17,7 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A Member is one of a group of the scenario, by its number from 0.
+// A Member is one pod of a group of the scenario, by its number from 0. A pod may run several consumers.
 type Member struct{ Group, Number int }
 
 // A Start is when a member has room.
@@ -54,8 +54,8 @@ func New(spec *scenarios.Spec, begin sim.Time) *Pools {
 		for len(p.pools) <= n.Pool {
 			p.pools = append(p.pools, pool{is: n, ends: begin.Add(spec.Duration)})
 		}
-		p.seats[g] = make([]seat, spec.Groups[g].MostMembers())
-		for i := range spec.Groups[g].Members {
+		p.seats[g] = make([]seat, spec.Groups[g].MostPods())
+		for i := range spec.Groups[g].Pods() {
 			p.seats[g][i] = seat{p.poolOf(g).pack(begin, Member{g, i}), begin}
 		}
 	}

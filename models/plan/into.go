@@ -180,15 +180,15 @@ func withMembers(source string, spec *scenarios.Spec, d *Demand) string {
 			break
 		}
 		g := &spec.Groups[group]
-		members := d.MembersFor(spec, g)
+		pods := g.PodsFor(d.MembersFor(spec, g))
 		scaler, own := item.Get("autoscaler"), item.Get("members")
 		switch {
-		case g.Autoscaler != nil && g.Autoscaler.Max >= members:
+		case g.Autoscaler != nil && g.Autoscaler.Max >= pods:
 		case g.Autoscaler != nil && scaler.Get("max") != nil:
-			edits = append(edits, edit{scaler.Get("max"), strconv.Itoa(members)})
+			edits = append(edits, edit{scaler.Get("max"), strconv.Itoa(pods)})
 		case g.Autoscaler != nil: // from a file of its own
-		case own != nil && g.Members < members:
-			edits = append(edits, edit{own, strconv.Itoa(members)})
+		case own != nil && g.Pods() < pods:
+			edits = append(edits, edit{own, strconv.Itoa(g.MembersValue(pods))})
 		}
 		group++
 		if count := item.Get("count"); count != nil { // one entry for many groups

@@ -85,6 +85,7 @@ const manyKeys = 10_000
 func (c *clients) read(g scenarios.Group) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
+	g.Concurrency, g.MembersAreConsumers = 0, false
 	g.Processing = scenarios.Processing{Distribution: scenarios.FixedTime, Threads: 1}
 	g.Config.SessionTimeout, g.Config.Quota = undisturbed, scenarios.Quota{}
 	kind := slices.IndexFunc(c.groups, func(o scenarios.Group) bool { return reflect.DeepEqual(o, g) })

@@ -107,7 +107,7 @@ func (m *Market) restSlice(topic, group int, rate unit.Rate, busy int) (slice *s
 	}
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "group", 0, []int{0}, members, nil, nil
 	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, patient(g.Config)
-	g.Config.Quota = scenarios.Quota{}
+	g.Config.Quota, g.Concurrency, g.MembersAreConsumers = scenarios.Quota{}, 0, false
 	spec.Groups, spec.Services = []scenarios.Group{g}, m.servicesOf(&g)
 	return spec, times
 }

@@ -106,6 +106,9 @@ func lagOfDay(set *result.Set, spec *scenarios.Spec, run int) (title, why string
 	if words := brokeMeanwhile(spec, g, since-2*set.Grid.Step, at); words != "" {
 		return title, fmt.Sprintf("%s fell behind when %s", g.Name, words)
 	}
+	if words := delayedByState(set, spec, g, run, at, line.Max[worst]); words != "" {
+		return title, words
+	}
 	return title, tooSlow(set, spec, g, members, since, at)
 }
 
@@ -135,30 +138,47 @@ func tooSlow(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, members 
 		partitions += spec.Topics[t].Partitions
 	}
 	a, hot := g.Autoscaler, keyed(set, spec, g, members, since)
+	size, shrunk := g.Size(g.PodsFor(int(members))), scaledDown(set, g.Name, since)
 	switch {
 	case hot != nil:
 		return fmt.Sprintf("the keys of %s give one partition more records than its one member in %s can process", hot.Name, g.Name)
 	case waitedForNodes(set, g):
 		return fmt.Sprintf("%s fell behind at %s, and new members waited for nodes, which take %s to start", g.Name, span(since), span(g.Nodes.Start))
+	case shrunk != nil && members >= float64(min(partitions, g.MostMembers())):
+		return fmt.Sprintf("%s fell behind when its autoscaler scaled it down to %s at %s", g.Name, g.Size(shrunk.To), span(shrunk.At))
 	case a != nil && shortOfPartitions(set, g.Name, at):
 		tolerance := a.Parameters["tolerance"]
 		if a.Behavior != nil {
 			tolerance = a.Behavior.Up.Tolerance
 		}
-		return fmt.Sprintf("KEDA kept %s at %s members for %s: the HPA's tolerance of %s leaves out the last ones", g.Name, result.Number(members), many(partitions, "partition"), result.Percent(tolerance))
-	case a != nil && members >= float64(a.Max) && a.Max < partitions:
-		return fmt.Sprintf("the autoscaler of %s was at its maximum of %s", g.Name, many(a.Max, "member"))
+		return fmt.Sprintf("KEDA kept %s at %s for %s: the HPA's tolerance of %s leaves out the last ones", g.Name, size, many(partitions, "partition"), result.Percent(tolerance))
+	case a != nil && members >= float64(g.MostMembers()) && g.MostMembers() < partitions:
+		return fmt.Sprintf("the autoscaler of %s was at its maximum of %s", g.Name, g.Size(a.Max))
 	case a != nil && members < float64(partitions):
-		return fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler added others too late", g.Name, many(int64(members), "member"), span(since))
+		return fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler added others too late", g.Name, size, span(since))
 	}
 	if len(g.Processing.Calls) > 0 {
-		return many(int64(members), "member") + " of " + g.Name + " and the services that they call process fewer records than come"
+		return size + " of " + g.Name + " and the services that they call process fewer records than come"
 	}
-	words := many(int64(members), "member") + " of " + g.Name
-	if members >= float64(partitions) {
+	words := size + " of " + g.Name
+	if members >= float64(partitions) && partitions > 1 {
 		words = fmt.Sprintf("%s has a member for each of its %s, and they", g.Name, many(partitions, "partition"))
 	}
+	if members == 1 || partitions == 1 {
+		return fmt.Sprintf("1 member of %s processes at most %s records/s", g.Name, result.Number(recordsEach(g)))
+	}
 	return fmt.Sprintf("%s process at most %s records/s", words, result.Number(members*recordsEach(g)))
+}
+
+// scaledDown is the last decision that shrank a group in the step of the time series that ends at a
+// time, or nil.
+func scaledDown(set *result.Set, group string, at time.Duration) (last *result.Decision) {
+	for i := range set.Decisions {
+		if d := &set.Decisions[i]; d.Group == group && d.To < d.From && d.At <= at && d.At >= at-set.Grid.Step {
+			last = d
+		}
+	}
+	return last
 }
 
 // keyed is the producer whose keys give one partition more than its member can process, though all members

@@ -340,9 +340,13 @@ func (t *teller) blameSpeed(w *wait, group, owner int32, busy float64) string {
 		t.told.Why = fmt.Sprintf("a record takes %s %s: one member cannot process what a partition gets", g.Name, span(g.Processing.Takes()))
 		return "too few partitions"
 	}
-	t.told.Why = fmt.Sprintf("%d members of %s process fewer records than arrive", members, g.Name)
+	size := g.Size(g.PodsFor(members))
+	t.told.Why = fmt.Sprintf("%s of %s process fewer records than arrive", size, g.Name)
+	if members == 1 {
+		t.told.Why = fmt.Sprintf("1 member of %s processes fewer records than arrive", g.Name)
+	}
 	if g.Autoscaler != nil {
-		t.told.Why = fmt.Sprintf("%s had %s, which process fewer records than arrived, and its autoscaler added others too late", g.Name, many(members, "member"))
+		t.told.Why = fmt.Sprintf("%s had %s, too few for the records that arrived, and its autoscaler added others too late", g.Name, size)
 	}
 	return "too few members"
 }

@@ -48,6 +48,8 @@ func remedies() []remedy {
 		{[]string{Lag}, deadLetters},
 		{[]string{Lag}, laterRetries},
 		{[]string{Lag}, fewerRetries},
+		{[]string{Lag}, standbyReplicas},
+		{[]string{Lag}, fasterWarmups},
 		{[]string{Lag}, moreMembers},
 		{[]string{Lag}, largerStores},
 		{[]string{Lag}, widerAutoscaler},
@@ -100,14 +102,17 @@ func moreMembers(s *scene) []Cure {
 	}
 	var all []Cure
 	for most := share(partitions, members) - 1; most > 0; most /= 2 {
-		n := share(partitions, most)
+		pods := min(s.group.PodsFor(share(partitions, most)), partitions/s.group.PerPod())
+		if pods*s.group.PerPod() <= members || share(partitions, pods*s.group.PerPod()) > most {
+			continue // whole pods cannot do it without more consumers than partitions
+		}
 		each := "one partition each"
 		if most > 1 {
 			each = fmt.Sprintf("at most %d partitions each", most)
 		}
 		all = append(all, Cure{
-			Setting: fmt.Sprintf("%d members of %s instead of %d, with %s", n, s.group.Name, members, each),
-			Price:   "those processes, and a rebalance when they join", Set: s.inGroup("members", n),
+			Setting: fmt.Sprintf("%s of %s instead of %d, with %s", s.group.Size(pods), s.group.Name, s.group.Pods(), each),
+			Price:   "those processes, and a rebalance when they join", Set: s.inGroup("members", s.group.MembersValue(pods)),
 		})
 	}
 	return all
@@ -135,19 +140,20 @@ func widerAutoscaler(s *scene) []Cure {
 			})
 		}
 	}
-	if most := min(2*a.Max, partitions); most > a.Max {
+	useful := max(1, partitions/s.group.PerPod()) // pods in which every consumer gets a partition
+	if most := min(2*a.Max, useful); most > a.Max {
 		all = append(all, Cure{
-			Setting: fmt.Sprintf("up to %d members of %s instead of %d", most, s.group.Name, a.Max),
+			Setting: fmt.Sprintf("up to %s of %s instead of %d", s.group.Size(most), s.group.Name, a.Max),
 			Price:   "those processes, while the load is high", Set: s.inGroup("autoscaler.max", most),
 		})
 	}
-	if least := min(2*max(a.Min, 1), a.Max); least > a.Min {
+	if least := min(2*max(a.Min, 1), a.Max, useful); least > a.Min {
 		set := s.inGroup("autoscaler.min", least)
-		if s.group.Members < least { // it begins with as many
-			set = append(set, s.inGroup("members", least)...)
+		if s.group.Pods() < least { // it begins with as many
+			set = append(set, s.inGroup("members", s.group.MembersValue(least))...)
 		}
 		all = append(all, Cure{
-			Setting: fmt.Sprintf("at least %d members of %s instead of %d, so that fewer have to be started when the load rises", least, s.group.Name, a.Min),
+			Setting: fmt.Sprintf("at least %s of %s instead of %d, so that fewer have to be started when the load rises", s.group.Size(least), s.group.Name, a.Min),
 			Price:   "those processes, also while the load is low", Set: set,
 		})
 	}

@@ -96,7 +96,7 @@ func decided(d *result.Decision) string {
 	if saw := d.SawWords(); saw != "" {
 		words += "saw " + saw + ", "
 	}
-	words += "wanted " + many(d.Wanted, "member")
+	words += "wanted " + d.Size(d.Wanted, d.Wanted)
 	switch {
 	case d.From != d.To:
 		words += fmt.Sprintf(" and went from %s to %s", count(d.From), count(d.To))

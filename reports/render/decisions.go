@@ -55,15 +55,15 @@ func scalersInWords(set *result.Set) []statement {
 	for _, group := range groups {
 		decisions, changes := decisionsOf(set, group)
 		if changes == 0 {
-			all = append(all, statement{lead: "Scaling", words: fmt.Sprintf("%s stayed at %s", group, result.Counted(decisions[0].To, "member"))})
+			all = append(all, statement{lead: "Scaling", words: fmt.Sprintf("%s stayed at %s", group, decisions[0].Size(decisions[0].To, decisions[0].To))})
 			continue
 		}
 		least, most := decisions[0].From, decisions[0].From
 		for i := range decisions {
 			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
 		}
-		all = append(all, statement{lead: "Scaling", words: fmt.Sprintf("%s had %s to %s, in %s",
-			group, result.Number(float64(least)), result.Counted(most, "member"), result.Counted(changes, "change"))})
+		all = append(all, statement{lead: "Scaling", words: fmt.Sprintf("%s had %s, in %s",
+			group, decisions[0].Size(least, most), result.Counted(changes, "change"))})
 	}
 	return all
 }
@@ -88,7 +88,7 @@ func decisionBlocks(set *result.Set, group string) []block {
 	all, changes := decisionsOf(set, group)
 	shown := telling(all)
 	held := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != "" })
-	t := &table{title: "at", heads: []head{{"members", 0}, {"it saw", 0}, {"it wanted", 0}}}
+	t := &table{title: "at", heads: []head{{all[0].Unit() + "s", 0}, {"it saw", 0}, {"it wanted", 0}}}
 	if held {
 		t.heads = append(t.heads, head{"held back by", 0})
 	}

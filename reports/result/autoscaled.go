@@ -27,7 +27,7 @@ func Decisions(spec *scenarios.Spec, records []autoscale.Record) []Decision {
 			}
 			out = append(out, Decision{
 				At: e.At, Group: spec.Groups[g].Name, From: e.From, To: e.Members, Wanted: e.Wanted,
-				Metric: metric, Saw: e.Saw, Each: each, Held: e.Held.String(),
+				Metric: metric, Saw: e.Saw, Each: each, Held: e.Held.String(), Concurrency: spec.Groups[g].Concurrency,
 			})
 		}
 	}
@@ -49,8 +49,8 @@ func Stuck(decisions []Decision, end time.Duration) (words []string) {
 		}
 		if until-d.At > autoscale.DownscaleWindow {
 			told = append(told, d.Group)
-			words = append(words, fmt.Sprintf("KEDA kept group %s at %d members however much waited: it asks for no more members than there are partitions, and the last ones are within the tolerance of its HPA, "+
-				"which is 10 %% if nothing else is said; write ensureEvenDistributionOfPartitions: \"true\" in its trigger, or a smaller tolerance in its scaleUp", d.Group, d.To))
+			words = append(words, fmt.Sprintf("KEDA kept group %s at %s however much waited: it asks for no more members than there are partitions, and the last ones are within the tolerance of its HPA, "+
+				"which is 10 %% if nothing else is said; write ensureEvenDistributionOfPartitions: \"true\" in its trigger, or a smaller tolerance in its scaleUp", d.Group, d.Size(d.To, d.To)))
 		}
 	}
 	return words

@@ -3,6 +3,8 @@ package result
 import (
 	"math"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // A Decision is what the autoscaler of a group decided at a time. A replication lists those
@@ -10,12 +12,27 @@ import (
 type Decision struct {
 	At       time.Duration // since the start of the run
 	Group    string
-	From, To int     // members asked for before and after it
-	Wanted   int     // members that its metric alone asks for
+	From, To int     // pods asked for before and after it
+	Wanted   int     // pods that its metric alone asks for
 	Metric   string  // that it follows, as a scenario calls it; "": none
 	Saw      float64 // its metric, in base units; NaN: nothing
 	Each     bool    // Saw is of one member, and not of the whole group
 	Held     string  // what kept it from having them, in a word; "": nothing did
+	// Concurrency is the number of consumers in each pod; 0 stands for 1.
+	Concurrency int
+}
+
+// Size describes a range of group sizes in the decision's unit, as in "8 pods (24 consumers)".
+func (d *Decision) Size(least, most int) string {
+	return scenarios.GroupSize(least, most, d.Concurrency)
+}
+
+// Unit is what the autoscaler counts: "member" or "pod".
+func (d *Decision) Unit() string {
+	if d.Concurrency > 1 {
+		return "pod"
+	}
+	return "member"
 }
 
 type fileDecision struct {
@@ -28,10 +45,12 @@ type fileDecision struct {
 	Each   bool   `json:"each"`
 	Metric string `json:"metric"`
 	Held   string `json:"held"`
+
+	Concurrency int `json:"concurrency,omitempty"`
 }
 
 func (d *Decision) file() fileDecision {
-	return fileDecision{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held}
+	return fileDecision{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency}
 }
 
 func (f *fileSet) decisions(p *problems) []Decision {
@@ -43,7 +62,7 @@ func (f *fileSet) decisions(p *problems) []Decision {
 		}
 		out = append(out, Decision{
 			At: duration(in.At), Group: in.Group, From: in.From, To: in.To, Wanted: in.Wanted,
-			Saw: float64(in.Saw), Each: in.Each, Metric: in.Metric, Held: in.Held,
+			Saw: float64(in.Saw), Each: in.Each, Metric: in.Metric, Held: in.Held, Concurrency: in.Concurrency,
 		})
 	}
 	return out
@@ -68,12 +87,12 @@ func (d *Decision) SawWords() string {
 	case "records_per_second":
 		words = Number(math.Round(d.Saw)) + " records/s"
 	case "cpu":
-		return Percent(math.Round(1000*d.Saw)/1000) + " of a member's time in use"
+		return Percent(math.Round(1000*d.Saw)/1000) + " of a " + d.Unit() + "'s time in use"
 	default:
 		return ""
 	}
 	if d.Each {
-		words += " a member"
+		words += " a " + d.Unit()
 	}
 	return words
 }

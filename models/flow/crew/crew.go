@@ -34,6 +34,10 @@ type Crew struct {
 	Moves   []Move                // since they were last taken
 	wishes  []groups.MemberEffect // of the call at hand; kept for its memory
 	orders  []groups.GroupEffect  // the same
+
+	Gathering bool // Gather is running, and the clock is not the day's yet
+	// Assign is the task assignor of a Kafka Streams group. It must be set before such a group gathers.
+	Assign func(now sim.Time, roster *groups.Roster) *groups.Plan
 }
 
 // A silence is a member without a process that works, from whom the coordinator hears
@@ -97,7 +101,11 @@ func New(config *scenarios.Group, cluster *scenarios.Cluster, topics []groups.To
 	c := &Crew{config: config, link: link, agenda: newAgenda(), group: groups.NewGroup(groups.GroupOf(config, cluster, topics))}
 	c.Members = make([]Member, config.MostMembers())
 	for i := range c.Members {
-		c.Members[i].machine = *groups.NewMember(groups.MemberOf(config, i, topics))
+		member := groups.MemberOf(config, i, topics)
+		if config.HasWarmups() {
+			member.Assign = func(roster *groups.Roster) *groups.Plan { return c.Assign(c.now(), roster) }
+		}
+		c.Members[i].machine = *groups.NewMember(member)
 	}
 	c.groupDid(c.group.Load(0, c.orders[:0]))
 	return c
@@ -289,6 +297,18 @@ func (c *Crew) ends(i int32) {
 	m.Up = false
 	m.Life++
 	c.played = slices.DeleteFunc(c.played, func(k int32) bool { return k == i })
+}
+
+// EnforceRebalance makes the group's leader start a rebalance. A leader that is down does nothing,
+// but its absence leads to a rebalance as well.
+func (c *Crew) EnforceRebalance() {
+	for _, i := range c.played {
+		if m := &c.Members[i]; m.machine.Key() == c.group.Leader() && !m.Frozen {
+			c.single(i)
+			c.memberDid(i, m.machine.EnforceRebalance(c.agenda.now, c.wishes[:0]))
+			return
+		}
+	}
 }
 
 // Freeze stops a member's process for a while, so long after its last commit. Its partitions stay with it until

@@ -15,6 +15,8 @@ const longestGathering = time.Hour
 // Gather lets so many members form a group before the day begins, and reports whether they do. Who does not
 // has running members, and nothing happens to them.
 func (c *Crew) Gather(members int) bool {
+	c.Gathering = true
+	defer func() { c.Gathering = false }()
 	if c.config.Protocol == scenarios.ConsumerProtocol {
 		c.settle(members)
 	} else {

@@ -122,6 +122,8 @@ type MemberConfig struct {
 	RequestTimeout    time.Duration      // request.timeout.ms; kgo RequestTimeoutOverhead
 	RetryBackoff      time.Duration      // retry.backoff.ms; kgo 250 ms
 	RetryBackoffMax   time.Duration      // retry.backoff.max.ms; kgo 5 s
+	// Assign, if not nil, replaces Assignor when the member leads a classic group.
+	Assign func(*Roster) *Plan
 }
 
 // NewMember returns an instance whose process has not started. It panics on an

@@ -93,6 +93,16 @@ func (m *Member) OnClose(now sim.Time, out []MemberEffect) []MemberEffect {
 	return m.settle(now, out)
 }
 
+// EnforceRebalance makes a stable member of a classic group join again at its next poll
+// (KafkaConsumer.enforceRebalance).
+func (m *Member) EnforceRebalance(now sim.Time, out []MemberEffect) []MemberEffect {
+	if m.state != MemberStable {
+		return out
+	}
+	m.rejoin = true
+	return m.settle(now, out)
+}
+
 // OnWake handles a wake-up.
 func (m *Member) OnWake(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.armed <= now {

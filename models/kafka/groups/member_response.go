@@ -57,7 +57,11 @@ func (m *Member) enterGeneration(now sim.Time, r GroupResponse, out []MemberEffe
 	m.born = m.sequence
 	m.leads = r.Leader == r.Key
 	m.sending = nil
-	if r.Roster != nil && !r.SkipAssignment {
+	switch {
+	case r.Roster == nil || r.SkipAssignment:
+	case m.cfg.Assign != nil:
+		m.sending = m.cfg.Assign(r.Roster)
+	default:
 		m.sending = division{m.cfg.Assignor, m.cfg.Protocol, m.cfg.Topics}.plan(m.known, r.Roster)
 	}
 	m.assigned = m.known

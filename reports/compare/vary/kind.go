@@ -32,7 +32,7 @@ func Kind(spec *scenarios.Spec, key, kind string) (changes []string, note string
 	g := &spec.Groups[i]
 	was := g.Autoscaler
 	if was == nil {
-		was = &autoscale.Config{Kind: "fixed", Min: 1, Max: partitions(spec, g), Interval: usualInterval}
+		was = &autoscale.Config{Kind: "fixed", Min: 1, Max: max(1, partitions(spec, g)/g.PerPod()), Interval: usualInterval}
 	} else if was.Kind == kind {
 		return nil, ""
 	}
@@ -44,11 +44,11 @@ func Kind(spec *scenarios.Spec, key, kind string) (changes []string, note string
 	if kind == "fixed" {
 		most := was.Max
 		if g.Autoscaler == nil {
-			most = g.Members
+			most = g.Pods()
 		}
 		o.add("min", strconv.Itoa(most))
 		o.why = "as many members as there may be at the peak"
-		changes = append(changes, fmt.Sprintf("%s.members=%d", group, most))
+		changes = append(changes, fmt.Sprintf("%s.members=%d", group, g.MembersValue(most)))
 	} else if kind != "schedule" { // which nothing but its steps describes
 		o.common()
 		o.follow()
@@ -73,12 +73,12 @@ func partitions(spec *scenarios.Spec, g *scenarios.Group) int {
 	return n
 }
 
-// speed is how many records a second a member can process; 0: any number.
+// speed is how many records a second a pod can process; 0: any number.
 func speed(g *scenarios.Group) float64 {
 	if g.Processing.Takes() <= 0 {
 		return 0
 	}
-	return float64(g.Processing.Threads) / g.Processing.Takes().Seconds()
+	return float64(g.Processing.Threads*g.PerPod()) / g.Processing.Takes().Seconds()
 }
 
 // other is an autoscaler of another kind in the making.

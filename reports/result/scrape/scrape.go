@@ -195,7 +195,7 @@ func (r *Run) lasts(f *scenarios.Fault) time.Duration {
 		return f.Duration
 	case f.Target.Kind == scenarios.TargetMember:
 		g := &r.Spec.Groups[f.Target.Group]
-		return time.Duration(g.MostMembers()) * (f.Duration + g.Startup + f.Pause)
+		return time.Duration(g.MostPods()) * (f.Duration + g.Startup + f.Pause)
 	}
 	c := &r.Spec.Clusters[f.Target.Cluster]
 	return time.Duration(len(c.Brokers)) * (max(f.Duration, c.Config.SessionTimeout) + c.Brokers[0].Hardware.CleanLoad.P99 + f.Pause)

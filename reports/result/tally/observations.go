@@ -278,7 +278,7 @@ func (s *Sheet) groups(l *list) {
 			drain, drained = max(drain, d), true
 		}
 		held = held || g.Peak.Held() // then the worst of all groups is not known
-		used += g.MemberTime
+		used += s.podTime(i)
 		members.Merge(g.Members)
 	}
 	l.maybe("lag.drain", "", drain.Seconds(), drained && !held)
@@ -295,8 +295,13 @@ func (s *Sheet) groups(l *list) {
 		d, ok := g.Peak.Drain()
 		l.maybe("lag.drain", label, d.Seconds(), ok)
 		l.distribution("consumers.members", label, g.Members)
-		l.value("consumers.time", label, g.MemberTime.Seconds())
+		l.value("consumers.time", label, s.podTime(i).Seconds())
 	}
+}
+
+// podTime is the total time for which a group's pods ran.
+func (s *Sheet) podTime(group int) time.Duration {
+	return s.Groups[group].MemberTime / time.Duration(s.Spec.Groups[group].PerPod())
 }
 
 // worst is the sketch of the group with the largest maximum.

@@ -1,0 +1,178 @@
+package models_test
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// twoPods has 6 consumers that process 10 records/s each.
+const twoPods = `scenario: pods
+duration: 2 min
+replications: 1
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 12, replication_factor: 3}, {name: unread, partitions: 1, replication_factor: 3}]
+producers:
+  - {name: p, topic: t, rate: 30/s, record_size: 1 KB, arrivals: even, keys: {count: 10000}}
+  - {name: q, topic: unread, rate: 20/s, record_size: 1 KB, arrivals: even}
+consumers: [{group: g, topics: [t], members: 2, concurrency: 3, processing: {time: 100 ms}}]
+`
+
+func simulatePods(t *testing.T, model string, sets ...string) *result.Set {
+	t.Helper()
+	spec, problems := scenarios.ParseFiles("pods.yaml", []byte(twoPods), overridesOf(t, sets), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Version: "test", Plane: model})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+func TestPodsInBothModels(t *testing.T) {
+	effort.Slow(t)
+	const grow = "consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 4}, {at: 90 s, members: 1}]}"
+	// Times may be off by a few seconds, as the batch model runs until the last record is processed.
+	for name, c := range map[string]struct {
+		sets []string
+		want []reckoning
+	}{
+		"fixed size":                       {nil, []reckoning{{"consumers.members", 6, 0}, {"consumers.time", 2 * 120, 5}}},
+		"the autoscaler counts pods":       {[]string{grow}, []reckoning{{"consumers.members", 12, 0}, {"consumers.time", 2*30 + 4*60 + 30, 15}}},
+		"a node has room for pods":         {[]string{grow, "consumers.g.nodes={members: 4, start: 40 s}"}, []reckoning{{"nodes.wait", 0, 0}, {"nodes.time", 120, 0}}},
+		"a pod waits for its node":         {[]string{grow, "consumers.g.nodes={members: 2, start: 40 s}"}, []reckoning{{"nodes.wait", 40, 0}, {"consumers.members", 12, 0}}},
+		"a fault targets one consumer":     {[]string{"faults=[{at: 30 s, kind: consumer_stop, target: member 6 of g, duration: 30 s}]"}, []reckoning{{"consumers.time", 2*120 - 30/3, 5}}},
+		"a lost node takes whole pods":     {[]string{"consumers.g.nodes={members: 1, start: 20 s}", "faults=[{at: 10 s, kind: node_loss, target: node of g}]"}, []reckoning{{"consumers.time", 2*120 - 20, 5}}},
+		"a deploy restarts one pod a time": {[]string{"faults=[{at: 10 s, kind: rolling_restart, target: members of g, duration: 20 s, pause: 10 s}]"}, []reckoning{{"rebalances", 4, 0}, {"consumers.time", 2*120 - 2*20, 5}}},
+		// At 30 records/s and a target of 8 per pod, the HPA needs 4 pods.
+		"metrics are per pod": {
+			[]string{"consumers.g.autoscaler={kind: hpa, min: 1, max: 4, metric: records_per_second, target: 8/s}"},
+			[]reckoning{{"consumers.members", 12, 0}},
+		},
+	} {
+		for _, model := range []string{"batch", "flow"} {
+			t.Run(name+"/"+model, func(t *testing.T) {
+				t.Parallel()
+				set := simulatePods(t, model, c.sets...)
+				for _, w := range c.want {
+					if got := valuesOf(t, set, w.metric)[0]; math.Abs(got-w.want) > w.within {
+						t.Errorf("%s is %v, want %v ± %v", w.metric, got, w.want, w.within)
+					}
+				}
+			})
+		}
+	}
+}
+
+// The records.delivered series counts a record when the slowest group has processed it.
+func TestDeliveredSeriesFollowsProcessing(t *testing.T) {
+	effort.Slow(t)
+	const overload = "producers.p.rate=100/s"
+	for name, c := range map[string]struct {
+		sets     []string
+		capacity float64
+	}{
+		"overloaded":     {[]string{overload}, 60},
+		"a crash":        {[]string{overload, "faults=[{at: 20 s, kind: consumer_crash, target: member 1 of g, duration: 10 s}]"}, 60},
+		"a deploy":       {[]string{overload, "faults=[{at: 30 s, kind: rolling_restart, target: members of g, duration: 5 s}]"}, 60},
+		"a pause":        {[]string{overload, "faults=[{at: 20 s, kind: consumer_pause, target: member 1 of g, duration: 20 s}]"}, 60},
+		"a broker crash": {[]string{"faults=[{at: 20 s, kind: broker_crash, target: broker 1, duration: 30 s}]"}, 60},
+		"two groups": {[]string{
+			"consumers=[{group: g, topics: [t], members: 6, processing: {time: 1 ms}}, {group: h, topics: [t], members: 2, processing: {time: 100 ms}}]",
+		}, 20},
+	} {
+		for _, model := range []string{"batch", "flow"} {
+			t.Run(name+"/"+model, func(t *testing.T) {
+				t.Parallel()
+				set := simulatePods(t, model, append(c.sets, "drain=5 min")...)
+				line, _ := set.SeriesNamed("records.delivered")
+				sum, rates := 0.0, result.Observed(line.Mean)
+				for _, rate := range rates {
+					sum += rate * set.Grid.Step.Seconds()
+				}
+				// Each of 6 consumers may finish one more record in a step than its mean rate allows.
+				if most := c.capacity + 6/set.Grid.Step.Seconds(); slices.Max(rates) > most {
+					t.Errorf("the series peaks at %.1f records/s, and the consumers can process %v", slices.Max(rates), c.capacity)
+				}
+				// The series ends at its last whole step.
+				if want := valuesOf(t, set, "records.delivered{producer=p}")[0]; math.Abs(sum-want) > c.capacity*set.Grid.Step.Seconds() {
+					t.Errorf("the series adds up to %.0f records, want %v", sum, want)
+				}
+			})
+		}
+	}
+}
+
+// Each task of streams-scale-out has 5 GB of state, which takes 167 s to restore.
+func TestStreamsTaskAssignment(t *testing.T) {
+	effort.Slow(t)
+	const (
+		restore = 5000.0 / 30
+		session = 45
+		three   = "consumers.view.autoscaler={kind: fixed, min: 3}"
+		scaleIn = "consumers.view.autoscaler={kind: schedule, steps: [{at: 0 h, members: 3}, {at: 1 h, members: 2}]}"
+		members = "consumers.view.members=3"
+		crash   = "faults=[{at: 1 h, kind: consumer_crash, target: member 2 of view, duration: 5 min}]"
+		standby = "consumers.view.config={num.standby.replicas: 1}"
+	)
+	// A cooperative handover takes one heartbeat interval of 3 s, and a session ends up to 3 s early.
+	for name, c := range map[string]struct {
+		sets []string
+		want []reckoning
+	}{
+		// Dealing 12 tasks to 3 instances instead of 2 moves 8. Each round has a probe and a handover.
+		"two warm-ups at a time":     {nil, []reckoning{{"rebalances", 1 + 4*2, 0}, {"rebalance.pause", 3, 1}}},
+		"all warm-ups at once":       {[]string{"consumers.view.config={max.warmup.replicas: 8, probing.rebalance.interval.ms: 900000}"}, []reckoning{{"rebalances", 1 + 2, 0}}},
+		"any lag is acceptable":      {[]string{"consumers.view.config={acceptable.recovery.lag: 9223372036854775807}"}, []reckoning{{"rebalance.pause", 4 * restore, 7}}},
+		"several threads":            {[]string{"consumers.view.concurrency=2"}, []reckoning{{"rebalance.pause", 3, 1}}},
+		"eager":                      {[]string{"consumers.view.protocol=eager"}, []reckoning{{"rebalances", 1 + 4, 0}, {"rebalance.pause", 2, 2}}},
+		"scale-in restores":          {[]string{scaleIn, members}, []reckoning{{"rebalance.pause", session + 2*restore, 7}}},
+		"scale-in with a standby":    {[]string{scaleIn, members, standby}, []reckoning{{"rebalance.pause", session, 7}}},
+		"a crash restores":           {[]string{three, members, crash}, []reckoning{{"rebalance.pause", session + 2*restore, 7}}},
+		"a crash with a standby":     {[]string{three, members, crash, standby}, []reckoning{{"rebalance.pause", session, 7}}},
+		"a static member loses disk": {[]string{three, members, "consumers.view.config={group.instance.id: a, session.timeout.ms: 600000}", crash}, []reckoning{{"rebalance.pause", 300 + 4*restore, 7}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, set := runRegression(t, "streams-scale-out", c.sets...)
+			for _, w := range c.want {
+				// The flow model takes steps of 1/40 of the lag.
+				if got := valuesOf(t, set, w.metric)[0]; math.Abs(got-w.want) > w.within+w.want/40 {
+					t.Errorf("%s is %v, want %.0f ± %v", w.metric, got, w.want, w.within)
+				}
+			}
+		})
+	}
+}
+
+func TestCauseOfLagAfterRescaling(t *testing.T) {
+	effort.Slow(t)
+	for name, c := range map[string]struct {
+		scenario string
+		sets     []string
+		want     string
+	}{
+		"a handover": {"streams-scale-out", nil, "while rebalances moved them"},
+		// Two instances process 4,000 records/s, and three 6,000.
+		"slow warm-ups": {"streams-scale-out", []string{"producers.crm.rate={shape: steps, steps: [{at: 0 s, rate: 500/s}, {at: 1 h, rate: 5000/s}]}"}, "only after it has warmed up"},
+		"a restore":     {"streams-scale-out", []string{"consumers.view.protocol=consumer"}, "to restore the state"},
+		"a scale-in":    {"listener-concurrency", nil, "scaled it down to"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec, set := runRegression(t, c.scenario, c.sets...)
+			if why := explain.CauseOfAll(set, spec, explain.Lag, 0).Why; !strings.Contains(why, c.want) {
+				t.Errorf("the cause is %q, want one with %q", why, c.want)
+			}
+		})
+	}
+}

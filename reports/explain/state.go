@@ -1,0 +1,97 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// delayedByState explains a lag that comes from moving the state of a group after it was rescaled, and
+// returns "" for any other lag. The arguments at and lag are the time of the peak and its size in seconds.
+func delayedByState(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, run int, at time.Duration, lag float64) string {
+	if g.State == nil || g.Autoscaler == nil {
+		return ""
+	}
+	pause := 0.0
+	if m, found := set.Metric("rebalance.pause{group=" + g.Name + "}"); found && run < len(m.Column("value")) {
+		pause = m.Column("value")[run]
+	}
+	switch paused := pause >= lag/2; { // then the pause is the main cause
+	case paused && pause > 1.5*g.Config.SessionTimeout.Seconds(): // longer than any rebalance
+		return fmt.Sprintf("after %s was rescaled, partitions waited up to %s for their new owners to restore the state", g.Name, result.Quantity(pause, "s"))
+	case paused:
+		return fmt.Sprintf("after %s was rescaled, partitions paused for up to %s while rebalances moved them", g.Name, result.Quantity(pause, "s"))
+	case g.HasWarmups():
+		return delayedByWarmups(set, spec, g, at)
+	}
+	return ""
+}
+
+// delayedByWarmups explains a lag that kept growing until a time because the instances that the
+// autoscaler had added were still warming up. It returns "" for any other lag.
+func delayedByWarmups(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, at time.Duration) string {
+	partitions := 0
+	for _, t := range g.Topics {
+		partitions += spec.Topics[t].Partitions
+	}
+	// Moving every task takes this many rounds of at least one probing interval and one restore.
+	c := &g.Config.Streams
+	rounds := float64(share(partitions, c.MaxWarmups))
+	moving := rounds * (c.ProbingInterval + g.State.Restore.TimeFor(g.State.Size)/time.Duration(partitions)).Seconds()
+	for _, d := range slices.Backward(set.Decisions) {
+		running := at - d.At - g.Startup
+		if d.Group != g.Name || d.To <= d.From || running < c.ProbingInterval/2 || running.Seconds() > moving {
+			continue
+		}
+		if d.To == g.Autoscaler.Max && float64(min(g.MostMembers(), partitions))*recordsEach(g) < generatedAt(set, at) {
+			break // the group is too small even after all tasks have moved
+		}
+		return fmt.Sprintf("%s was scaled to %s at %s, but Kafka Streams moves a task only after it has warmed up: %d at a time (max.warmup.replicas), checked every %s (probing.rebalance.interval.ms)",
+			g.Name, g.Size(d.To), span(d.At), c.MaxWarmups, span(c.ProbingInterval))
+	}
+	return ""
+}
+
+// generatedAt is the rate of all producers at a time, in records per second.
+func generatedAt(set *result.Set, at time.Duration) float64 {
+	line, found := set.SeriesNamed("records.generated")
+	if !found {
+		return 0
+	}
+	return line.Mean[min(len(line.Mean)-1, int((at-set.Grid.Start)/set.Grid.Step))]
+}
+
+// fasterWarmups lets a Kafka Streams group use new instances sooner.
+func fasterWarmups(s *scene) []Cure {
+	if s.group == nil || !s.group.HasWarmups() || s.group.Autoscaler == nil {
+		return nil
+	}
+	const shortest = time.Minute // the lowest probing.rebalance.interval.ms that Kafka accepts
+	c, most := &s.group.Config.Streams, s.group.MostMembers()
+	if c.MaxWarmups >= most && c.ProbingInterval <= shortest {
+		return nil
+	}
+	most = max(most, c.MaxWarmups)
+	return []Cure{{
+		Setting: fmt.Sprintf("max.warmup.replicas=%d and probing.rebalance.interval.ms=%d for %s, so that tasks move to new instances sooner", most, shortest.Milliseconds(), s.group.Name),
+		Price:   "more restore traffic at once, and more rebalances",
+		Set: []scenarios.Override{
+			groupSetting(s.group, "max.warmup.replicas", most), groupSetting(s.group, "probing.rebalance.interval.ms", shortest),
+		},
+	}}
+}
+
+// standbyReplicas lets a Kafka Streams group take over tasks without restoring their state.
+func standbyReplicas(s *scene) []Cure {
+	if s.group == nil || !s.group.HasWarmups() || s.group.Config.Streams.Standbys > 0 || s.group.MostPods() < 2 {
+		return nil
+	}
+	return []Cure{{
+		Setting: fmt.Sprintf("num.standby.replicas=1 for %s, so that another instance already has the state of each task", s.group.Name),
+		Price:   "twice the disk space for state, and each changelog is read once more",
+		Set:     []scenarios.Override{groupSetting(s.group, "num.standby.replicas", 1)},
+	}}
+}
