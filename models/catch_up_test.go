@@ -58,6 +58,36 @@ func TestUnfinishedWorkPassesNoObjective(t *testing.T) {
 	}
 }
 
+// TestOpenIntervalsInBothModels loses the only replica of a topic and the only consumer of another for the last 40 s of load.
+func TestOpenIntervalsInBothModels(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	spec := parsed(t, "open", []byte(`scenario: open
+duration: 60 s
+drain: 5 s
+replications: 1
+cluster: {brokers: 4}
+topics: [{name: a, partitions: 1, replication_factor: 1, assignment: [[4]]}, {name: b, partitions: 1, replication_factor: 1, assignment: [[1]]}]
+producers: [{name: p, topic: a, rate: 20/s, record_size: 100 B}, {name: q, topic: b, rate: 20/s, record_size: 100 B}]
+consumers: [{group: g, topics: [b], members: 1, processing: {time: 1 ms}}]
+faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consumer_stop, target: members of g}]
+`))
+	var stock models.Stock
+	for _, model := range []string{"batch", "flow"} {
+		set := simulateOn(t, spec, model, &stock)
+		for _, name := range []string{"leaderless.time", "produce.stall", "rebalance.pause"} {
+			if got := valuesOf(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // with or without the drain
+				t.Errorf("%s: %s is %v s, want 40 to 45 s", model, name, got)
+			}
+		}
+		for _, name := range []string{"leader.failover", "lag.drain"} {
+			if m, _ := set.Metric(name); m.Unfinished.Runs != 1 {
+				t.Errorf("%s: %s is not marked as unfinished", model, name)
+			}
+		}
+	}
+}
+
 // TestLogRecoveryInTheFlowModel compares the time that each of 100 partitions is under-replicated with
 // the downtime plus the recovery. 15 s are allowed for noticing the fault, starting and catching up.
 func TestLogRecoveryInTheFlowModel(t *testing.T) {

@@ -244,7 +244,7 @@ func (s *Sheet) partitions(l *list, label string, from, to int) {
 		sum.Unclean += x.Unclean
 		sum.Shrinks += x.Shrinks
 		sum.Expands += x.Expands
-		sum.Stall = max(sum.Stall, x.Stall)
+		sum.Stall, sum.Unelected = max(sum.Stall, x.Stall), max(sum.Unelected, x.Unelected)
 		sum.Leaderless += x.Leaderless
 		sum.UnderReplicated += x.UnderReplicated
 		sum.UnderMinISR += x.UnderMinISR
@@ -262,6 +262,7 @@ func (s *Sheet) partitions(l *list, label string, from, to int) {
 	l.count("isr.shrinks", label, sum.Shrinks)
 	l.count("isr.expands", label, sum.Expands)
 	l.distribution("leader.failover", label, failover)
+	l.unfinished(sum.Unelected, sum.Unelected > 0)
 }
 
 // groups lists the groups; what all of them have in common is the worst of them,
@@ -282,6 +283,9 @@ func (s *Sheet) groups(l *list) {
 		members.Merge(g.Members)
 	}
 	l.maybe("lag.drain", "", drain.Seconds(), drained && !held)
+	for i := range s.Groups {
+		l.unfinished(s.Groups[i].Peak.Elapsed(), s.Groups[i].Peak.Held())
+	}
 	l.distribution("consumers.members", "", members)
 	l.value("consumers.time", "", used.Seconds())
 	for i := range s.Groups {
@@ -294,6 +298,7 @@ func (s *Sheet) groups(l *list) {
 		l.distribution("lag.committed", label, g.LagCommitted)
 		d, ok := g.Peak.Drain()
 		l.maybe("lag.drain", label, d.Seconds(), ok)
+		l.unfinished(g.Peak.Elapsed(), g.Peak.Held())
 		l.distribution("consumers.members", label, g.Members)
 		l.value("consumers.time", label, s.podTime(i).Seconds())
 	}
