@@ -43,7 +43,10 @@ func (s *resolver) compression(p *Producer, f *fileProducer) {
 	case ratio.is != 1:
 		s.warn(ratio.node.at, "compression_ratio has no effect because producer %s does not compress; set compression.type in its config, or remove compression_ratio", p.Name)
 	}
-	p.countCompressedBytes(&f.curve.is)
+	if p.Compression.Codec != "" {
+		p.Others = append(slices.Clip(p.Others), p.compressionSetting())
+		p.countCompressedBytes(&f.curve.is)
+	}
 }
 
 // countCompressedBytes corrects the rate of a producer whose trace file is in bytes. Such a file is
@@ -64,17 +67,13 @@ func (p *Producer) ratioText() string {
 	return strconv.FormatFloat(math.Round(100/p.Config.CompressionRatio)/100, 'f', -1, 64)
 }
 
-// compressionInEffect returns the row of `kafkasim settings` for the producer's compression ratio,
-// or nothing if the producer does not compress.
-func (s *Spec) compressionInEffect(p *Producer) []InEffect {
-	if p.Compression.Codec == "" {
-		return nil
+// compressionSetting is the producer's compression ratio as `kafkasim settings` lists it.
+func (p *Producer) compressionSetting() Setting {
+	setting := Setting{Name: "compression_ratio", Value: p.ratioText(), Line: p.Compression.Line}
+	if setting.Line == 0 {
+		setting.By = "kafkasim, assumed for " + p.Compression.Codec
 	}
-	row := InEffect{Name: "compression_ratio", Value: p.ratioText(), From: "assumed for " + p.Compression.Codec}
-	if line := p.Compression.Line; line != 0 {
-		row.From = s.whereIs(&Setting{Line: line})
-	}
-	return []InEffect{row}
+	return setting
 }
 
 // allProducers returns the scenario's producers followed by those with which its groups write.

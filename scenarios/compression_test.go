@@ -45,8 +45,12 @@ func TestCompressionRatio(t *testing.T) {
 			t.Errorf("%v: the note is %q, want %q", c.set, note, c.note)
 		}
 		row := ""
-		for _, e := range spec.compressionInEffect(&spec.Producers[0]) {
-			row = e.Value + " " + e.From
+		for _, of := range spec.InEffect() {
+			for _, e := range of.Settings {
+				if e.Name == "compression_ratio" && of.Paths[0] == "producers.p" {
+					row = e.Value + " " + e.From + strings.TrimPrefix(e.Default, "kafkasim, ")
+				}
+			}
 		}
 		if row != c.row {
 			t.Errorf("%v: the settings row is %q, want %q", c.set, row, c.row)
