@@ -24,32 +24,54 @@ type waitingRecord struct {
 	deadline sim.Time
 }
 
-// A recordQueue is a first-in first-out ring of waiting records.
+// A recordQueue is a first-in first-out queue of waiting records. It is a list of blocks, so that a
+// queue of millions of records grows without copying and frees its memory as it drains.
 type recordQueue struct {
-	items  []waitingRecord // a power of two
-	head   int
-	length int
+	first, last *recordBlock
+	head, tail  int // the first record in first, and the end of the records in last
+	length      int
+	spare       *recordBlock // avoids allocations while the length is steady
 }
 
-func (q *recordQueue) front() *waitingRecord { return &q.items[q.head] }
+const recordsPerBlock = 63 // a block takes 1.5 KiB
+
+type recordBlock struct {
+	next    *recordBlock
+	records [recordsPerBlock]waitingRecord
+}
+
+func (q *recordQueue) front() *waitingRecord { return &q.first.records[q.head] }
 
 func (q *recordQueue) push(r waitingRecord) {
-	if q.length == len(q.items) {
-		grown := make([]waitingRecord, max(16, 2*len(q.items)))
-		n := copy(grown, q.items[q.head:])
-		copy(grown[n:], q.items[:q.head])
-		q.items, q.head = grown, 0
+	if q.last == nil {
+		q.first = new(recordBlock)
+		q.last = q.first
 	}
-	q.items[(q.head+q.length)&(len(q.items)-1)] = r
+	if q.tail == recordsPerBlock {
+		if q.spare == nil {
+			q.spare = new(recordBlock)
+		}
+		q.last.next = q.spare
+		q.last, q.tail, q.spare = q.spare, 0, nil
+	}
+	q.last.records[q.tail] = r
+	q.tail++
 	q.length++
 }
 
 func (q *recordQueue) pop() {
-	q.head = (q.head + 1) & (len(q.items) - 1)
+	q.head++
 	q.length--
+	switch {
+	case q.length == 0:
+		q.clear()
+	case q.head == recordsPerBlock:
+		q.spare, q.first, q.head = q.first, q.first.next, 0
+		q.spare.next = nil
+	}
 }
 
-func (q *recordQueue) clear() { q.head, q.length = 0, 0 }
+func (q *recordQueue) clear() { q.first, q.head, q.tail, q.length = q.last, 0, 0, 0 }
 
 // Record is an application sending r. Where it was appended, batch is where
 // and previous the record of the batch before it (or NoRecord).
