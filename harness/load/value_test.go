@@ -44,8 +44,13 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 		codec, key string
 		want       float64
 	}{
-		{"none", "", 1}, {"snappy", "", 0.6}, {"lz4", "", 0.6}, {"gzip", "", 0.4}, {"zstd", "", 0.4},
-		{"lz4", "compression_ratio: 2, ", 0.5}, {"zstd", "compression_ratio: 1.25, ", 0.8},
+		{"none", "", 1},
+		{"snappy", "", 0.6},
+		{"lz4", "", 0.6},
+		{"gzip", "", 0.4},
+		{"zstd", "", 0.4},
+		{"lz4", "compression_ratio: 2, ", 0.5},
+		{"zstd", "compression_ratio: 1.25, ", 0.8},
 	} {
 		codec, want := c.codec, c.want
 		spec := parse(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, "+c.key+"client: franz-go, config: {compression.type: "+codec+"}}\n")

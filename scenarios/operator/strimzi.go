@@ -66,12 +66,7 @@ func (r *roller) start(now time.Duration, s *Sight, all []int) {
 // rolling restart, and pending are those of them that have not been restarted.
 func (r *roller) choose(now time.Duration, s *Sight, all, pending []int) (broker int, reason string) {
 	if len(r.queue)+len(r.brokers) == 0 {
-		for r.running && r.reconcile < now { // it has given up on some pods
-			r.reconcile += reconcileInterval
-		}
-		if r.running = false; now >= r.reconcile {
-			r.start(now, s, all)
-		}
+		r.awaitReconciliation(now, s, all)
 	}
 	for {
 		if len(r.queue) == 0 {
@@ -93,6 +88,18 @@ func (r *roller) choose(now time.Duration, s *Sight, all, pending []int) (broker
 			return p.broker, ""
 		}
 		r.retry(now, p)
+	}
+}
+
+// awaitReconciliation starts the first reconciliation at once, and later ones at their period. A later
+// one is needed if the previous one gave up on some pods.
+func (r *roller) awaitReconciliation(now time.Duration, s *Sight, all []int) {
+	for r.running && r.reconcile < now {
+		r.reconcile += reconcileInterval
+	}
+	r.running = false
+	if now >= r.reconcile {
+		r.start(now, s, all)
 	}
 }
 
