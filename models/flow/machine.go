@@ -55,6 +55,12 @@ func utilization(s *tally.Sheet, machines []machine) {
 			}
 		}
 	}
+	// The label resource=network is that of the busier direction, as in the batch model.
+	in, out := &s.Resources[host.NetworkIn], &s.Resources[host.NetworkOut]
+	network := tally.Resource{Name: "network", Use: in.Use, Peak: in.Peak}
+	raise(&network.Use, out.Use.Value)
+	raise(&network.Peak, out.Peak.Value)
+	s.Resources = append(s.Resources, network)
 }
 
 // overloads are, by resource, the machines that get more than they can do, once their burst
