@@ -71,8 +71,28 @@ func (g *readers) repace() {
 	}
 }
 
-// takes is how long a member works on records from a time on, while services get slower or faster.
+// takes is how long a member works on records from a time on. A slow_downstream fault that begins or
+// ends during that work changes the speed of the rest of it.
 func (g *readers) takes(m *reader, at sim.Time, records float64) time.Duration {
+	took, worker := g.takesAtSpeed(m, at, records), reader{slow: m.slow, fetches: m.fetches, throttle: m.throttle}
+	for i := 0; i < len(g.coming) && g.coming[i].at < at.Add(took); i++ {
+		f := &g.coming[i]
+		if f.what != memberSlows && f.what != memberRecovers || &g.members[f.member] != m {
+			continue
+		}
+		before, done := g.effort(&worker), max(0, f.at.Sub(at))
+		if f.what == memberSlows {
+			worker.slow *= f.factor
+		} else {
+			worker.slow /= f.factor
+		}
+		took = done + times(took-done, g.effort(&worker)/before)
+	}
+	return took
+}
+
+// takesAtSpeed is takes at the member's present speed, while services get slower or faster.
+func (g *readers) takesAtSpeed(m *reader, at sim.Time, records float64) time.Duration {
 	effort, from := g.effort(m), at
 	for i := 1; i < len(g.pace.called); i++ {
 		next := &g.pace.called[i]
