@@ -164,8 +164,8 @@ func hitsBrokers(kind scenarios.FaultKind) bool {
 	return false
 }
 
-// stopAndStart is about what an orderly stop of a broker takes, beside the start of its
-// process: the controller moves its leaderships first (kafka.md I).
+// stopAndStart is about how long a broker waits for the controller's permission to stop, and again to be
+// unfenced after its start: one broker.heartbeat.interval.ms each (kafka.md I).
 const stopAndStart = 2 * time.Second
 
 // oneByOne is a rolling restart: a broker is stopped when the one before has been back for
@@ -174,9 +174,11 @@ func oneByOne(c *cluster, f *scenarios.Fault, brokers []kafka.BrokerID) []breaka
 	var all []breakage
 	at := sim.Time(f.At)
 	for _, b := range brokers {
-		away := max(f.Duration, time.Second)
+		// The duration counts from the end of the process, which takes a fifth of a start to exit (batch.exitLaw).
+		start := c.nodes[b-1].Hardware.CleanLoad.Median
+		away := stopAndStart + start/5 + f.Duration
 		all = append(all, breakage{at: at, kind: scenarios.BrokerStop, away: away, brokers: []kafka.BrokerID{b}, fault: f})
-		at = at.Add(stopAndStart + away + c.nodes[b-1].Hardware.CleanLoad.Median + f.Pause)
+		at = at.Add(away + start + stopAndStart + f.Pause)
 	}
 	return all
 }

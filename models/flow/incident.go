@@ -41,6 +41,9 @@ func (x *incident) meets(b *breakage, c *cluster) bool {
 		if ends := earlier.inSync(); ends != sim.Never && b.at >= ends.Add(settles) {
 			continue
 		}
+		if earlier.fault == b.fault && b.fault.Kind == scenarios.RollingRestart && earlier.copies <= b.fault.Pause {
+			continue // a rolling restart waits for each broker to run again, and this one catches up during the pause
+		}
 		for _, e := range earlier.brokers {
 			for _, l := range b.brokers {
 				if e == l || slices.ContainsFunc(c.hosts[e-1], func(p int32) bool { return slices.Contains(c.placed[p], l) }) {

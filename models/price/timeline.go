@@ -28,7 +28,7 @@ func (m *Market) timelineOf(incident *Incident) *timeline {
 	for i := range asked {
 		at := time.Duration(0)
 		if i > 0 {
-			at = t.simulated[i-1] + m.waitStep(asked[i]-asked[i-1], longest)
+			at = t.simulated[i-1] + m.waitStep(asked[i]-asked[i-1], max(longest, m.startAfter(incident, asked[i-1])))
 		}
 		t.simulated = append(t.simulated, at)
 		t.later = append(t.later, asked[i]-asked[0]-at)
@@ -109,6 +109,15 @@ func (m *Market) longestWait(incident *Incident) time.Duration {
 		longest = max(longest, 2*session+found+m.topics[incident.Topic].patience)
 	}
 	return longest
+}
+
+// startAfter is how long a broker that is started again at an instant can take to rejoin the ISR, or 0 if
+// none is. A shorter simulated wait would let the next fault find it still out of sync.
+func (m *Market) startAfter(incident *Incident, instant time.Duration) time.Duration {
+	if !slices.ContainsFunc(incident.Faults, func(f scenarios.Fault) bool { return f.Duration != scenarios.Forever && f.At+f.Duration == instant }) {
+		return 0
+	}
+	return stopped + m.spec.Clusters[m.spec.Topics[incident.Topic].Cluster].Brokers[0].Hardware.CleanLoad.P99
 }
 
 // refused says whether some partition keeps copies, and fewer than its writers ask for.
