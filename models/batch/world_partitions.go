@@ -31,6 +31,7 @@ type PartitionView struct {
 	Failover time.Duration // from the first leader's end to the next one's registration; 0: there was none
 
 	LostAcked, Truncated, Phantom, Duplicated   int64 // records
+	LostUnconfirmed                             int64 // records sent with acks=0
 	Clean, Preferred, Unclean, Shrinks, Expands int64 // elections and changes of the ISR
 
 	// Long is what became of records that were made long before each instant at which a fault begins
@@ -61,6 +62,8 @@ type ReadView struct {
 	Wait       Gap // the longest that a record waited from its generation until it was processed
 	Silence    Gap // the longest without an answer to a fetch, whether there was a record or not
 	Disordered int64
+	// Visible is the last part of Wait, in which the record was below the high watermark and so counted as lag.
+	Visible time.Duration
 }
 
 // A Gap is a span of time.
@@ -86,6 +89,7 @@ type partitionMeter struct {
 	partitions []partitionCounts
 	reads      [][]ReadView       // by group and flat partition
 	answers    [][]sim.Time       // the last one to each of them
+	lagging    [][]time.Duration  // how long each has had lag since its last record, in whole samples
 	waiting    []sim.Time         // by partition: since when records wait at the end of the run; Never: none do
 	instants   []sim.Time         // at which faults begin or end, ascending
 	held       [][]PartitionState // by instant, as far as the run is, and partition
@@ -103,6 +107,7 @@ func newPartitionMeter(p *plan) *partitionMeter {
 	m.waiting = slices.Repeat([]sim.Time{sim.Never}, len(p.partitions))
 	for g := range p.groups {
 		m.reads = append(m.reads, make([]ReadView, len(p.groups[g].partitions)))
+		m.lagging = append(m.lagging, make([]time.Duration, len(p.groups[g].partitions)))
 		m.answers = append(m.answers, make([]sim.Time, len(p.groups[g].partitions)))
 	}
 	for _, at := range FaultInstants(p.spec.Faults) {
@@ -170,8 +175,20 @@ func (m *partitionMeter) delivered(group int, flat flatID, generated, now sim.Ti
 	if m == nil {
 		return
 	}
-	if wait := &m.reads[group][flat].Wait; now.Sub(generated) > wait.To-wait.From {
-		*wait = Gap{From: sinceStart(generated), To: sinceStart(now)}
+	if read := &m.reads[group][flat]; now.Sub(generated) > read.Wait.To-read.Wait.From {
+		read.Wait, read.Visible = Gap{From: sinceStart(generated), To: sinceStart(now)}, m.lagging[group][flat]
+	}
+	m.lagging[group][flat] = 0
+}
+
+// sampleLag notes the partitions in which a group has lag now.
+func (m *partitionMeter) sampleLag(w *world) {
+	for g := range w.plan.groups {
+		for flat, read := range w.plan.groups[g].partitions {
+			if rep, led := w.highWatermark(read.partition); led && rep.hw > w.processedUpTo(&w.consumers.groups[g], int32(flat)) {
+				m.lagging[g][flat] += tickStep
+			}
+		}
 	}
 }
 
@@ -204,6 +221,7 @@ func (m *partitionMeter) tick(w *world, now sim.Time) bool {
 	if m == nil {
 		return false
 	}
+	m.sampleLag(w)
 	for len(m.held) < len(m.instants) && m.instants[len(m.held)] <= now.Add(tickStep) {
 		m.held = append(m.held, w.partitionStates())
 	}
@@ -222,7 +240,9 @@ func (m *partitionMeter) tick(w *world, now sim.Time) bool {
 	}
 	for g := range w.plan.groups {
 		for flat, read := range w.plan.groups[g].partitions {
-			if w.processedUpTo(&w.consumers.groups[g], int32(flat)) < m.marks[read.partition] {
+			// A position beyond the end of the log is that of a consumer which has yet to notice a truncation.
+			position := w.processedUpTo(&w.consumers.groups[g], int32(flat))
+			if rep, led := w.highWatermark(read.partition); position < m.marks[read.partition] || led && position > rep.log.end {
 				return false
 			}
 		}
@@ -357,7 +377,7 @@ func (m *partitionMeter) countLosses(w *world, view *PartitionView, b *batchStat
 		}
 		return
 	}
-	if b.fate != fateAcked || b.retired || b.aborted || w.producer[b.producer].config.Acks == acksNone {
+	if b.fate != fateAcked || b.retired || b.aborted {
 		return
 	}
 	mask := w.plan.topics[w.plan.partitions[b.partition].topic].groupBits
@@ -368,6 +388,10 @@ func (m *partitionMeter) countLosses(w *world, view *PartitionView, b *batchStat
 		}
 		if mask == 0 || w.records[r].done&mask != mask {
 			lost.Acked = 1
+		}
+		if w.producer[b.producer].config.Acks == acksNone {
+			view.LostUnconfirmed += lost.Acked
+			continue
 		}
 		view.Truncated += lost.Truncated
 		view.LostAcked += lost.Acked

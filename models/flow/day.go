@@ -49,7 +49,7 @@ type day struct {
 }
 
 // lostRecords are what incidents did to a producer's records, and how many acknowledged ones they can cost at most.
-type lostRecords struct{ acked, truncated, phantom, written, atRisk float64 }
+type lostRecords struct{ acked, truncated, phantom, written, unconfirmed, atRisk float64 }
 
 func (p *plan) newDay(ctx context.Context, market *price.Market, seed uint64) *day {
 	own := *p
@@ -241,6 +241,7 @@ func (d *day) suffer(at sim.Time, class *hitClass, o *price.Outcome, elsewhere t
 		t.Stall = max(t.Stall, d.wait(p, span{at.Add(o.Writes.From), at.Add(o.Writes.To)}, around))
 		tail := float64(o.Tail.Draw(d.draws.Float64()))
 		d.lose(p, class.kept, at, at.Add(max(0, o.UnderReplicated-o.Leaderless)), lostRecords{acked: o.LostAcked + tail, truncated: o.Truncated + tail, phantom: o.Phantom, written: o.Duplicated})
+		d.loseUnconfirmed(p, at, o.LostUnconfirmed)
 		d.withhold(p, at, own, draw)
 	}
 }
@@ -336,6 +337,26 @@ func (d *day) lose(p int32, kept []bool, at, last sim.Time, o lostRecords) {
 	}
 }
 
+// loseUnconfirmed divides a partition's lost records among the producers that write to it with acks=0.
+func (d *day) loseUnconfirmed(p int32, at sim.Time, records float64) {
+	if records == 0 {
+		return
+	}
+	topic, number := d.cluster.topicOf(p)
+	rates, total := make([]float64, len(d.byTopic[topic])), 0.0
+	for k, i := range d.byTopic[topic] {
+		if s := &d.streams[i]; s.config.Acks == scenarios.AcksNone {
+			rates[k] = s.share(number) * s.rate(at)
+			total += rates[k]
+		}
+	}
+	for k, i := range d.byTopic[topic] {
+		if rates[k] > 0 {
+			d.lost[d.streams[i].producer].unconfirmed += records * rates[k] / total
+		}
+	}
+}
+
 // withhold keeps a partition's records from the groups that read it.
 func (d *day) withhold(p int32, at sim.Time, o *price.Outcome, draw int) {
 	d.scraper.hit(p, at, o)
@@ -384,7 +405,7 @@ func (d *day) givenUp(topic int, back sim.Time) sim.Time {
 // they would notice. Where they had not read all that a leader had when it fell silent, that waits until
 // they have an answer, and nothing else but what they wait for anyway.
 func (d *day) troubleOf(at sim.Time, r *price.Read, written time.Duration) (x trouble, some bool) {
-	x, some = waitsOf(at, r.Readers, r.Silences, written)
+	x, some = waitsOf(at, r.Readers, r.Lags, written)
 	if r.Unread.None() {
 		return x, some
 	}
@@ -398,14 +419,18 @@ func (d *day) troubleOf(at sim.Time, r *price.Read, written time.Duration) (x tr
 }
 
 // waitsOf is for how long readers wait.
-func waitsOf(at sim.Time, readers, silences []price.Span, written time.Duration) (x trouble, some bool) {
+func waitsOf(at sim.Time, readers, lags []price.Span, written time.Duration) (x trouble, some bool) {
 	x.from, x.hidden = sim.Never, sim.Never
 	for i, reader := range readers {
 		if reader.To <= reader.From {
 			continue
 		}
 		x.from, x.hidden = min(x.from, at.Add(reader.From)), min(x.hidden, at.Add(reader.To))
-		x.ready = append(x.ready, comeback{at.Add(reader.To), i < len(silences) && silences[i].To < reader.To-shortest})
+		back := comeback{at: at.Add(reader.To)}
+		if i < len(lags) && lags[i].To > 0 {
+			back.visible = at.Add(lags[i].From)
+		}
+		x.ready = append(x.ready, back)
 	}
 	if len(x.ready) == 0 {
 		return x, false

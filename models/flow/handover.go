@@ -162,16 +162,17 @@ func (g *readers) withhold(t *trouble) {
 		}
 		return
 	}
-	x.hidden = max(x.hidden, t.hidden)
+	hidden := t.hidden
 	if t.copies {
-		x.arrived = x.hidden
+		x.arrived = max(x.hidden, hidden)
 	}
 	if x.owner != noOwner && len(t.ready) > 0 {
 		back := t.ready[(int(x.owner)+t.draw)%len(t.ready)]
-		if x.ready = max(x.ready, back.at); back.listens {
-			x.hidden = max(x.hidden, back.at)
+		if x.ready = max(x.ready, back.at); back.visible > 0 {
+			hidden = back.visible
 		}
 	}
+	x.hidden = max(x.hidden, hidden)
 	if x.since == sim.Never {
 		g.weigh(t.partition, x.owner, -1)
 		x.since = g.now

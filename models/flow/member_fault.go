@@ -259,5 +259,5 @@ type trouble struct {
 // A comeback is when a reader can read again.
 type comeback struct {
 	at      sim.Time
-	listens bool // it had answers before, so that nobody sees what is new before it does
+	visible sim.Time // from then on its waiting records count as lag; 0: from the trouble's hidden
 }

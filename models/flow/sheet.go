@@ -33,7 +33,8 @@ func (d *day) producer(i int, read *readEnd) tally.Producer {
 	if r.LostAcked = whole(lost.acked); d.past == 0 { // two incidents may each have lost the same ones
 		r.LostAcked, bound = min(r.LostAcked, r.Acked), min(bound, r.Acked)
 	}
-	left := r.Acked - r.LostAcked
+	r.LostUnconfirmed = min(whole(lost.unconfirmed), max(0, r.Acked-r.LostAcked))
+	left := r.Acked - r.LostAcked - r.LostUnconfirmed
 	aborted := whole(d.lostToAborts(i) * float64(left))
 	r.LostExpired, left = r.LostExpired+aborted, left-aborted
 	for _, x := range []struct {

@@ -109,6 +109,7 @@ func (d *day) changeLeaders(at sim.Time, class *hitClass) error {
 		}
 		stop := &outcomes[0]
 		o.Writes, o.Reads, o.LostAcked, o.Truncated, o.Phantom, o.Duplicated = stop.Writes, stop.Reads, stop.LostAcked, stop.Truncated, stop.Phantom, stop.Duplicated
+		o.LostUnconfirmed = stop.LostUnconfirmed
 	}
 	d.suffer(at, class, &o, 0, draw)
 	return nil

@@ -55,6 +55,7 @@ type Outcome struct {
 
 	// Records and changes, on average over the partitions of the class.
 	LostAcked, Truncated, Phantom, Duplicated float64
+	LostUnconfirmed                           float64 // sent with acks=0
 	Clean, Unclean, Shrinks, Expands          float64
 }
 
@@ -63,6 +64,7 @@ type Outcome struct {
 type Read struct {
 	Readers    []Span // for how long a record waited, from when it was offered, for a reader that processes at once, at most
 	Silences   []Span // for how long each reader had no answer, whether there was a record or not
+	Lags       []Span // the last part of each reader's wait, in which it saw the waiting records as lag; may be empty
 	Disordered float64
 
 	// Unread is what readers had not read when their leader fell silent: each partition of the class draws

@@ -2,6 +2,7 @@ package price
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
@@ -114,7 +115,34 @@ func (m *Market) Outcomes(ctx context.Context, incident Incident, draw int) ([]O
 	for i := range outcomes {
 		outcomes[i].scale(s.records)
 	}
+	if s.low.volumes {
+		if err := m.readFollowersEvenly(ctx, &s.even, &incident, t, draw, outcomes); err != nil {
+			return nil, err
+		}
+	}
 	return outcomes, m.addChances(ctx, &incident, outcomes)
+}
+
+// readFollowersEvenly takes the consumers' waits in partitions that lose only a follower from a slice
+// with evenly spread records. The high watermark of such a partition stalls from the start of the
+// fault. A producer without keys fills one partition at a time, so in its own slice the first record
+// that waits comes seconds later or never, and the flow model would count no lag until then.
+func (m *Market) readFollowersEvenly(ctx context.Context, even *order, incident *Incident, t *timeline, draw int, outcomes []Outcome) error {
+	keepsLeader := func(c Class) bool { return c[0] == 0 }
+	if len(m.topics[incident.Topic].readers) == 0 || !slices.ContainsFunc(incident.Classes, keepsLeader) {
+		return nil
+	}
+	evenly, err := m.outcomes(ctx, even, incident, t, draw)
+	if err != nil {
+		return err
+	}
+	for i, c := range incident.Classes {
+		if keepsLeader(c) {
+			evenly[i].scale(float64(incident.Rate / even.rate()))
+			outcomes[i].Reads = evenly[i].Reads
+		}
+	}
+	return nil
 }
 
 // outcomes are those at one step of the load.

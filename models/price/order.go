@@ -53,6 +53,7 @@ const (
 // steps are the orders between which an incident's load lies.
 type steps struct {
 	low, high order
+	even      order   // the same incident with records spread evenly, if producers choose partitions in the others
 	share     float64 // of the way from the first to the second, by the load's logarithm; above 1 beyond it
 	records   float64 // how many of the incident's records stand for one of the simulated
 }
@@ -65,15 +66,16 @@ func (m *Market) steps(incident *Incident, t *timeline) steps {
 		return f.Target.Kind == scenarios.TargetBroker && f.Target.Node > low.brokers
 	})
 	clients := &m.topics[incident.Topic]
+	if clients.large() > 0 && slices.ContainsFunc(low.faults, silent) { // else they are made smaller
+		low.load = min(timesLoad, int(math.Round(clients.load(incident.Rate))))
+	}
+	if len(t.simulated) > 2*shortlyTold || t.simulated[len(t.simulated)-1] > briefly {
+		low.load = lowestLoad
+	}
 	if !m.steersAround(incident) {
-		if clients.large() > 0 && slices.ContainsFunc(low.faults, silent) { // else they are made smaller
-			low.load = min(timesLoad, int(math.Round(clients.load(incident.Rate))))
-		}
-		if len(t.simulated) > 2*shortlyTold || t.simulated[len(t.simulated)-1] > briefly {
-			low.load = lowestLoad
-		}
 		return steps{low: low, records: float64(incident.Rate / low.rate())}
 	}
+	even := low
 	// A writer of a slice writes as much to a partition as one of the day.
 	exact := clients.load(incident.Rate * unit.Rate(clients.share()))
 	if incident.Led > 0.999 { // a sum; there is no partition that goes on
@@ -82,7 +84,7 @@ func (m *Market) steps(incident *Incident, t *timeline) steps {
 	low.volumes, low.healthy, low.load = true, low.refuges(incident.Led), min(int(math.Floor(exact)), m.highest-1)
 	high := low
 	high.load++
-	return steps{low, high, exact - float64(low.load), float64(incident.Rate) / math.Exp2(exact)}
+	return steps{low, high, even, exact - float64(low.load), float64(incident.Rate) / math.Exp2(exact)}
 }
 
 // refuges is how many healthy partitions producers can turn to in a slice. Where a large share of the day's has

@@ -17,6 +17,7 @@ func (l *lot) outcome(view *batch.View, class Class, t *timeline, readers []int)
 	for g, kind := range readers {
 		o.Reads[g] = kinds[kind]
 		o.Reads[g].Readers, o.Reads[g].Silences = slices.Clone(kinds[kind].Readers), slices.Clone(kinds[kind].Silences)
+		o.Reads[g].Lags = slices.Clone(kinds[kind].Lags)
 	}
 	return o
 }
@@ -55,6 +56,7 @@ func outcomeOf(partitions []batch.PartitionView, t *timeline, rate float64) Outc
 		acked, truncated := t.losses(p, rate)
 		o.LostAcked += share * acked
 		o.Truncated += share * truncated
+		o.LostUnconfirmed += share * float64(p.LostUnconfirmed)
 		o.Phantom += share * float64(p.Phantom)
 		o.Duplicated += share * float64(p.Duplicated)
 		o.Clean += share * float64(p.Clean)
@@ -64,6 +66,7 @@ func outcomeOf(partitions []batch.PartitionView, t *timeline, rate float64) Outc
 		for g := range p.Reads {
 			o.Reads[g].Readers = append(o.Reads[g].Readers, t.span(p.Reads[g].Wait))
 			o.Reads[g].Silences = append(o.Reads[g].Silences, t.span(p.Reads[g].Silence))
+			o.Reads[g].Lags = append(o.Reads[g].Lags, t.lag(&p.Reads[g], p.Stall))
 			o.Reads[g].Disordered += share * float64(p.Reads[g].Disordered)
 		}
 	}
@@ -89,6 +92,19 @@ func (t *timeline) span(g batch.Gap) Span {
 		span.To = t.asked(g.To - t.calm)
 	}
 	return span
+}
+
+// lag is when the records that a reader waited for were visible as lag. Records that wait in a producer
+// during a stall are not, even if an earlier record of the partition is.
+func (t *timeline) lag(read *batch.ReadView, stall batch.Gap) Span {
+	if t.span(read.Wait) == (Span{}) {
+		return Span{}
+	}
+	from := read.Wait.To - read.Visible
+	if t.span(stall) != (Span{}) && stall.From < read.Wait.To {
+		from = max(from, min(stall.To, read.Wait.To))
+	}
+	return Span{t.asked(max(0, from-t.calm)), t.asked(read.Wait.To - t.calm)}
 }
 
 // length is for how long something was so, in the time of the incident. At the end of the run that is
@@ -147,14 +163,14 @@ func (o *Outcome) spans() []*Span {
 	all := []*Span{&o.Writes}
 	for g := range o.Reads {
 		for r := range o.Reads[g].Readers {
-			all = append(all, &o.Reads[g].Readers[r], &o.Reads[g].Silences[r])
+			all = append(all, &o.Reads[g].Readers[r], &o.Reads[g].Silences[r], &o.Reads[g].Lags[r])
 		}
 	}
 	return all
 }
 
 func (o *Outcome) records() []*float64 {
-	all := []*float64{&o.LostAcked, &o.Truncated, &o.Phantom, &o.Duplicated}
+	all := []*float64{&o.LostAcked, &o.Truncated, &o.Phantom, &o.Duplicated, &o.LostUnconfirmed}
 	for g := range o.Reads {
 		all = append(all, &o.Reads[g].Disordered)
 	}
