@@ -24,7 +24,7 @@ func SimulatePart(ctx context.Context, spec *scenarios.Spec, options Options, sp
 		return nil, err
 	}
 	recorder, err := part.NewRecorder(part.Run{
-		Header: header(spec, name, options, plane.grid), Warnings: result.WarningsOf(spec),
+		Header: plane.header(spec, name, options), Warnings: result.WarningsOf(spec),
 		Files: spec.Files, Replications: spec.Replications,
 	}, span)
 	if err != nil {

@@ -89,7 +89,7 @@ func begin(spec *scenarios.Spec, name string, options Options) (*simulation, err
 	if err != nil {
 		return nil, err
 	}
-	builder := result.NewBuilder(header(spec, name, options, plane.grid))
+	builder := result.NewBuilder(plane.header(spec, name, options))
 	builder.Warn(spec)
 	return &simulation{plane: plane, options: options, builder: builder}, nil
 }
@@ -114,18 +114,26 @@ func (s *simulation) until(ctx context.Context, total int) (*result.Set, error) 
 
 // A plane is a data plane with a scenario.
 type plane struct {
-	grid result.Grid
+	grid           result.Grid
+	approximations []result.Approximation
 	// runner returns a function that runs replication number, for one goroutine.
 	runner func() func(ctx context.Context, number int) (result.Replication, error)
 	// bought is what a day has asked the truth model.
 	bought func() []result.Incident
 }
 
+// header is that of a result of this plane.
+func (p *plane) header(spec *scenarios.Spec, name string, options Options) result.Header {
+	h := header(spec, name, options, p.grid)
+	h.Approximations = p.approximations
+	return h
+}
+
 func newPlane(spec *scenarios.Spec, name string, options Options) (plane, error) {
 	if name == "flow" {
 		market, day := newMarket(spec, options), flow.New(spec)
 		return plane{
-			grid: day.Grid(),
+			grid: day.Grid(), approximations: day.Approximations(),
 			runner: func() func(context.Context, int) (result.Replication, error) {
 				return watched(day.NewRunner(market), &options)
 			},

@@ -36,6 +36,9 @@ func Terminal(w io.Writer, set *result.Set, options TerminalOptions) error {
 	p.happened()
 	p.years()
 	p.objectives()
+	if !options.Full {
+		p.approximateObjectives()
+	}
 	p.warnings(set.FurtherWarnings())
 	if options.Full {
 		p.alerts()
@@ -45,6 +48,7 @@ func Terminal(w io.Writer, set *result.Set, options TerminalOptions) error {
 		p.values()
 		p.guarantees()
 		p.incidents()
+		p.approximations()
 		p.operator()
 		options.More = ""
 	}

@@ -132,6 +132,9 @@ func (p *page) numberBlocks() []block {
 	for _, words := range p.set.Incidents {
 		blocks = append(blocks, marked("Simulated for this day: ", faint, words))
 	}
+	for i := range p.set.Approximations {
+		blocks = append(blocks, marked("Approximation: ", faint, p.set.Approximations[i].String()))
+	}
 	return blocks
 }
 

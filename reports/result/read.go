@@ -72,7 +72,10 @@ type (
 		Operator     []fileStep            `json:"operator,omitempty"`
 		Years        *fileYears            `json:"years,omitempty"`
 		Incidents    []string              `json:"incidents,omitempty"`
-		Alerts       []Alert               `json:"alerts,omitempty"`
+
+		Approximations []Approximation `json:"approximations,omitempty"`
+
+		Alerts []Alert `json:"alerts,omitempty"`
 	}
 	fileMetric struct {
 		Unit       string            `json:"unit"`
@@ -143,6 +146,7 @@ func (f *fileSet) set(p *problems) *Set {
 	s := &Set{
 		Header: Header{
 			Origin: f.Origin, Plane: f.Plane, Scenario: f.Scenario, SpecSHA256: f.SpecSHA256, Seed: f.Seed,
+			Approximations: f.Approximations,
 		},
 		Replications: f.Replications,
 		Partial:      f.Partial,

@@ -43,6 +43,8 @@ type Header struct {
 	Grid       Grid // of every series; before a run the longest that it may have; the zero Grid when there are none
 	About      About
 	Guarantees []Guarantee // by kind, the weakest of each first; none where nobody has worked them out
+	// Approximations lists the metrics that the flow model is known to estimate only roughly in this scenario.
+	Approximations []Approximation
 }
 
 // Origin is where a Set's numbers come from.

@@ -12,6 +12,7 @@ func (s *Set) file() *fileSet {
 		Seed: s.Seed, Replications: s.Replications, Partial: s.Partial, Metrics: make(map[string]fileMetric, len(s.Metrics)),
 		Objectives: []fileObjective{}, Fingerprints: []string{}, Warnings: listed(s.Warnings),
 		Cause: s.Cause.file(), Guarantees: listed(s.Guarantees), Years: s.Years.file(), Incidents: s.Incidents, Alerts: s.Alerts,
+		Approximations: s.Approximations,
 	}
 	for i := range s.Metrics {
 		f.Metrics[s.Metrics[i].Name] = s.Metrics[i].file()

@@ -1,0 +1,215 @@
+package flow
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// Approximations lists the metrics that can differ from the batch model's in this scenario by more than
+// the tolerances of docs/days.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
+// difference that is not listed.
+func (p *Plane) Approximations() []result.Approximation {
+	c := p.plan.conditions()
+	var list []result.Approximation
+	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), c.consumerApproximations()) {
+		if a.applies {
+			list = append(list, result.Approximation{Metrics: a.metrics, Statistics: a.statistics, Bias: a.bias, Reason: a.reason})
+		}
+	}
+	return list
+}
+
+// An approximation is a known limit of the flow model, and whether the scenario meets it.
+type approximation struct {
+	applies             bool
+	metrics, statistics []string
+	bias                result.Bias
+	reason              string
+}
+
+// conditions are the properties of a scenario on which approximations depend.
+type conditions struct {
+	producers, consumers bool // the scenario has any
+
+	brokerFails     bool
+	brokerStalls    bool // a failure makes writes wait: it is no controlled shutdown, or it leaves too few replicas
+	lastReplicaLost bool
+	reassigns       bool
+	throttles       bool // a reassignment has a throttle
+
+	keyless, acksNone, transactions, bursts bool // of any producer
+	producerQuota, consumerQuota            bool
+
+	rebalances, slowsDown, fastConsumers, longPolls bool // of any group
+}
+
+const (
+	// fastRecord is the processing time below which a consumer keeps pace with a producer that flushes its
+	// buffer: a Java producer sends about one batch of 16 KB per millisecond and partition.
+	fastRecord = 500 * time.Microsecond
+	// longPoll is the processing time of a full poll from which it noticeably delays a commit.
+	longPoll = time.Second
+)
+
+func (p *plan) conditions() conditions {
+	c := conditions{producers: len(p.spec.Producers) > 0, consumers: len(p.spec.Groups) > 0}
+	for i := range p.spec.Faults {
+		c.noteFault(p.spec, &p.spec.Faults[i])
+	}
+	for i := range p.spec.Producers {
+		x := &p.spec.Producers[i]
+		c.keyless = c.keyless || x.Keys.Count == 0
+		c.acksNone = c.acksNone || x.Config.Acks == scenarios.AcksNone
+		c.transactions = c.transactions || x.Config.Transactional
+		c.bursts = c.bursts || len(x.Rate.Bursts) > 0
+		c.producerQuota = c.producerQuota || p.writers[i].held != nil
+	}
+	for i := range p.spec.Groups {
+		g := &p.spec.Groups[i]
+		record := g.Processing.Time / time.Duration(max(1, g.Processing.Threads))
+		c.rebalances = c.rebalances || g.Autoscaler != nil
+		c.fastConsumers = c.fastConsumers || record <= fastRecord
+		c.longPolls = c.longPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPoll.Seconds()
+		c.consumerQuota = c.consumerQuota || p.nearsQuota(p.allowances[i])
+	}
+	return c
+}
+
+func (c *conditions) noteFault(spec *scenarios.Spec, f *scenarios.Fault) {
+	if f.Move != nil {
+		c.reassigns, c.throttles = true, c.throttles || f.Move.Throttle != scenarios.Unthrottled
+	}
+	if !hitsBrokers(f.Kind) || f.Target.Kind == scenarios.TargetMember {
+		c.rebalances = c.rebalances || f.Target.Kind == scenarios.TargetMember && f.Kind != scenarios.SlowDownstream || f.Kind == scenarios.NodeLoss
+		c.slowsDown = c.slowsDown || f.Kind == scenarios.SlowDownstream
+		return
+	}
+	c.brokerFails = true
+	c.brokerStalls = c.brokerStalls || !slices.Contains([]scenarios.FaultKind{scenarios.BrokerStop, scenarios.RollingRestart, scenarios.ReplaceBroker}, f.Kind)
+	for i := range spec.Topics {
+		t := &spec.Topics[i]
+		c.brokerStalls = c.brokerStalls || t.ReplicationFactor == t.EffectiveMinISR()
+		c.lastReplicaLost = c.lastReplicaLost || t.ReplicationFactor == 1 && f.Kind.Traits().Destroys
+	}
+}
+
+// nearsQuota reports whether a client's peak rate is more than half of what one of its quotas allows.
+func (p *plan) nearsQuota(a *allowance) bool {
+	return a != nil && slices.ContainsFunc(a.own, func(c claim) bool {
+		peak := 0.0
+		for _, i := range c.streams {
+			peak += p.streams[i].highest(0, p.streams[i].curve.End())
+		}
+		return peak > c.most/2
+	})
+}
+
+func (c *conditions) brokerApproximations() []approximation {
+	return []approximation{
+		{
+			applies: c.producers, bias: result.TooLow,
+			metrics: []string{"network.in", "network.out", "disk.write"}, statistics: []string{"p99", "max"},
+			reason: "Broker traffic is computed from average rates, without bursts of a few seconds.",
+		},
+		{
+			applies: c.producers, bias: result.TooLow, metrics: []string{"broker.utilization.peak"},
+			reason: "Utilization is computed from average rates, without bursts of a few seconds.",
+		},
+		{
+			applies: c.brokerFails, bias: result.TooLow,
+			metrics: []string{"network.in", "network.out", "disk.write"}, statistics: []string{"mean"},
+			reason: "The traffic of a returning broker is left out if it catches up within a second or was paused briefly.",
+		},
+		{
+			applies: c.reassigns, metrics: []string{"network.out"},
+			reason: "After a reassignment, the preferred leader takes over at once instead of at the controller's next check.",
+		},
+		{
+			applies: c.throttles, bias: result.TooLow,
+			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records"}, statistics: []string{"value", "p99", "max"},
+			reason: "A replication throttle works in bursts and can hold up a partition for several seconds. The model uses an even rate.",
+		},
+		{
+			applies: c.brokerFails || c.reassigns, metrics: []string{"loss.bound.acked"},
+			reason: "The bound uses estimated times at which brokers stop and rejoin the ISR.",
+		},
+		{
+			applies: c.lastReplicaLost, metrics: []string{"records.truncated", "records.lost.acked", "produce.latency", "lag.time"},
+			reason: "A partition loses its only replica. The amount of unflushed data and the time until clients reconnect are estimates.",
+		},
+	}
+}
+
+func (c *conditions) producerApproximations() []approximation {
+	leaderChanges := c.brokerFails || c.reassigns
+	return []approximation{
+		{
+			applies: c.keyless && c.brokerStalls, bias: result.TooHigh,
+			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.records", "lag.time", "lag.committed", "lag.drain"},
+			reason:  "Producers without keys avoid a partition that stalls, but the model sends it an equal share until the broker is fenced.",
+		},
+		{
+			applies: c.acksNone && leaderChanges, bias: result.TooLow, metrics: []string{"records.lost.unconfirmed"},
+			reason: "With acks=0, a producer can keep sending to a former leader for minutes. The model counts only the first seconds.",
+		},
+		{
+			applies: c.acksNone && leaderChanges, bias: result.TooHigh,
+			metrics: []string{"records.delivered", "durability.end_to_end", "durability.end_to_end.nines"},
+			reason:  "The losses of a producer with acks=0 are counted only for the first seconds after a leader change.",
+		},
+		{
+			applies: c.transactions && c.brokerFails, bias: result.TooLow,
+			metrics: []string{"produce.latency", "delivery.latency", "lag.time", "lag.records", "lag.committed"},
+			reason:  "A transaction that waits for one partition holds up its producer's other partitions, which the model leaves out.",
+		},
+		{
+			applies: c.brokerStalls && c.consumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},
+			reason: "Records that a producer retries after a broker failure are not counted as reordered.",
+		},
+		{
+			applies: c.producerQuota,
+			metrics: []string{
+				"produce.latency", "delivery.latency", "produce.stall", "lag.time", "lag.records", "throttled.time",
+				"records.acked", "records.delivered", "records.in_flight_at_end", "consumers.time",
+			},
+			reason: "A producer exceeds its quota. Each broker throttles it in bursts, but the model uses an even rate for the initial brokers.",
+		},
+	}
+}
+
+func (c *conditions) consumerApproximations() []approximation {
+	return []approximation{
+		{
+			applies: c.fastConsumers && c.brokerFails, metrics: []string{"lag.records"}, statistics: []string{"max"},
+			reason: "Consumers that need at most 0.5 ms per record clear a backlog about as fast as it is written, so its peak is very short.",
+		},
+		{
+			applies: c.consumers && (c.brokerFails || c.longPolls || c.bursts), bias: result.TooLow,
+			metrics: []string{"lag.committed"}, statistics: []string{"p99", "max"},
+			reason: "The model leaves out commits that wait for a new coordinator or a long poll, and averages short bursts of traffic.",
+		},
+		{
+			applies: c.longPolls, metrics: []string{"lag.drain"},
+			reason: "A full poll takes a second or more, so lag falls in steps and the time of its peak is uncertain.",
+		},
+		{
+			applies: c.slowsDown, bias: result.TooLow, metrics: []string{"delivery.latency"}, statistics: []string{"p99", "max"},
+			reason: "A slow consumer works through its backlog partition by partition, but the model takes the oldest records first.",
+		},
+		{
+			applies: c.keyless && c.rebalances, bias: result.TooLow, metrics: []string{"rebalance.pause"},
+			reason: "A producer without keys fills one partition at a time. The wait of a partition for its next record is not counted.",
+		},
+		{
+			applies: c.consumerQuota,
+			metrics: []string{
+				"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain", "rebalance.pause", "throttled.time",
+				"records.delivered", "records.in_flight_at_end", "consumers.time",
+			},
+			reason: "A consumer group is near its quota. Each broker throttles whole fetches, but the model uses an even rate for the initial brokers.",
+		},
+	}
+}
