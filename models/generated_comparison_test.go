@@ -1,0 +1,236 @@
+package models
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"gonum.org/v1/gonum/stat"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// TestFlowModelAgreesWithBatchModel compares every metric of generated scenarios. The flow model
+// must be within the metric's tolerance, or its result must list the metric as an approximation.
+// docs/days.md has the tolerances and the approximations.
+func TestFlowModelAgreesWithBatchModel(t *testing.T) {
+	kinds := sharedFaultKinds()
+	features := slices.Concat(clusterFeatures(), producerFeatures(), consumerFeatures())
+	// The usual sample has every kind of fault and every feature at least once.
+	for seed := range effort.Choose(1, max(len(kinds), len(features)), 200) {
+		// The offset pairs a feature with another kind of fault in each round.
+		kind, feature := kinds[seed%len(kinds)], features[(seed+seed/len(features))%len(features)]
+		t.Run(fmt.Sprint(seed, "-", kind, "-", feature.name), func(t *testing.T) {
+			d := newScenarioDraft("comparison", seed)
+			feature.add(d)
+			addSharedFault(d, kind)
+			checkGenerated(t, d.text(), compareModels)
+		})
+	}
+}
+
+func TestGeneratorCoversTheFaultsOfTheFlowModel(t *testing.T) {
+	generated := sharedFaultKinds()
+	for _, kind := range scenarios.Kinds() {
+		fault := scenarios.Fault{Kind: kind}
+		lacking, _ := flow.Lacks(&scenarios.Spec{Faults: []scenarios.Fault{fault}})
+		// An evacuation needs two clusters, and the batch model simulates one.
+		if lacking == "" && kind != scenarios.Evacuation && !slices.Contains(generated, kind) {
+			t.Errorf("the flow model accepts %s, but addSharedFault does not generate it", kind)
+		}
+	}
+}
+
+// compareModels first looks for differences with a few runs. If it sees any, it repeats the
+// comparison with enough runs for a confidence interval.
+func compareModels(text string) (found []violation, err error) {
+	cache := new(Stock)
+	for _, stage := range []struct {
+		runs    int
+		differs func(batch, flow []float64, allowed float64) bool
+	}{{4, mayDiffer}, {20, surelyDiffers}} {
+		c := modelComparison{differs: stage.differs}
+		if c.batch, err = (generatedRun{text: text, model: "batch", runs: stage.runs}).simulate(); err != nil {
+			return nil, err
+		}
+		if c.flow, err = (generatedRun{text: text, model: "flow", runs: stage.runs, cache: cache}).simulate(); err != nil {
+			return nil, err
+		}
+		if found, err = c.violations(); err != nil || len(found) == 0 {
+			break
+		}
+	}
+	return found, err
+}
+
+// mayDiffer reports whether the means are further apart than allowed plus two standard errors.
+func mayDiffer(batch, flow []float64, allowed float64) bool {
+	variance := 0.0
+	for _, values := range [][]float64{batch, flow} {
+		if len(values) > 1 {
+			variance += stat.Variance(values, nil) / float64(len(values))
+		}
+	}
+	return math.Abs(stat.Mean(flow, nil)-stat.Mean(batch, nil)) > allowed+2*math.Sqrt(variance)
+}
+
+// surelyDiffers reports whether the whole 99.9 % interval of the difference is beyond what is allowed.
+func surelyDiffers(batch, flow []float64, allowed float64) bool {
+	// compareMeans takes a share of the batch model's mean, which may be 0 before this shift.
+	shift := func(values []float64) (shifted []float64) {
+		for _, v := range values {
+			shifted = append(shifted, v+allowed)
+		}
+		return shifted
+	}
+	return compareMeans(shift(batch), shift(flow), allowed/(stat.Mean(batch, nil)+allowed)).apart
+}
+
+// A reportedApproximation is an entry of "approximations" in the JSON result.
+type reportedApproximation struct {
+	Metrics    []string `json:"metrics"`
+	Statistics []string `json:"statistics"`
+	Bias       string   `json:"bias"`
+}
+
+type modelComparison struct {
+	batch, flow    *result.Set
+	differs        func(batch, flow []float64, allowed float64) bool
+	approximations []reportedApproximation
+}
+
+func (c *modelComparison) violations() (found []violation, err error) {
+	var file bytes.Buffer
+	if err := c.flow.WriteJSON(&file); err != nil {
+		return nil, err
+	}
+	reported := struct {
+		Approximations *[]reportedApproximation `json:"approximations"`
+	}{&c.approximations}
+	if err := json.Unmarshal(file.Bytes(), &reported); err != nil {
+		return nil, err
+	}
+	for i := range c.batch.Metrics {
+		batch := &c.batch.Metrics[i]
+		flow, ok := c.flow.Metric(batch.Name)
+		if !ok {
+			found = append(found, newViolation(batch.Name, "the flow model does not report it"))
+			continue
+		}
+		for _, column := range batch.Samples {
+			if difference := c.compare(batch, flow, column.Name); difference != "" {
+				found = append(found, newViolation(batch.Name, "%s %s", column.Name, difference))
+			}
+		}
+	}
+	return found, nil
+}
+
+// compare describes how one statistic of a metric differs, or returns "" if the difference is within
+// the tolerance or is reported as an approximation.
+func (c *modelComparison) compare(batch, flow *result.Metric, statistic string) string {
+	name := withoutLabels(batch.Name)
+	a, b := result.Observed(batch.Column(statistic)), result.Observed(flow.Column(statistic))
+	limit, ok := toleranceOf(batch, statistic, c.batch)
+	if !ok {
+		return "has no tolerance; add one to toleranceOf"
+	}
+	if len(a) == 0 || len(b) == 0 {
+		// A model has no value where nothing happened, such as a failover. The other model may have one
+		// in some of its runs, or a negligible one.
+		values := slices.Concat(a, b)
+		if len(values) < c.batch.Replications || stat.Mean(values, nil) <= limit.absolute || c.isReported(name, statistic, "") {
+			return ""
+		}
+		return fmt.Sprintf("exists in %d runs of the batch model and %d of the flow model, and is %.4g", len(a), len(b), stat.Mean(values, nil))
+	}
+	want, got := stat.Mean(a, nil), stat.Mean(b, nil)
+	allowed, bias := limit.relative*want+limit.absolute, "low"
+	if got > want {
+		bias = "high"
+	}
+	if len(a) < c.batch.Replications/2 || len(b) < c.flow.Replications/2 || !c.differs(a, b, allowed) ||
+		isNearInRank(batch, statistic, got, allowed) || c.isReported(name, statistic, bias) {
+		return ""
+	}
+	return fmt.Sprintf("is too %s: %.4g in the flow model, %.4g in the batch model", bias, got, want)
+}
+
+// isReported reports whether the flow result lists a statistic as approximate in this direction.
+func (c *modelComparison) isReported(name, statistic, bias string) bool {
+	return slices.ContainsFunc(c.approximations, func(a reportedApproximation) bool {
+		return slices.Contains(a.Metrics, name) && (a.Bias == "" || a.Bias == bias) &&
+			(len(a.Statistics) == 0 || slices.Contains(a.Statistics, statistic))
+	})
+}
+
+// isNearInRank reports whether the flow model's percentile lies between the neighbouring percentiles
+// of the batch model. A percentile jumps from milliseconds to seconds when the share of records that an
+// incident delays passes 1 % or 50 %, so its value alone cannot be compared.
+func isNearInRank(batch *result.Metric, statistic string, value, allowed float64) bool {
+	ranks, ok := map[string][2]float64{"p50": {0.25, 0.75}, "p99": {0.95, 0.999}}[statistic]
+	if !ok {
+		return false
+	}
+	at := func(p float64) float64 {
+		return batch.Quantiles[slices.IndexFunc(batch.Quantiles, func(q result.Quantile) bool { return q.P == p })].Value
+	}
+	return at(ranks[0])-allowed <= value && value <= at(ranks[1])+allowed
+}
+
+// A tolerance allows a difference of relative times the batch model's value, plus absolute.
+type tolerance struct{ relative, absolute float64 }
+
+// toleranceOf returns false for a metric whose unit is new. Keep docs/days.md in step with it.
+func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (tolerance, bool) {
+	name := withoutLabels(m.Name)
+	// The flow model times the steps of an incident to about a second, so counts of records can be
+	// off by a second of traffic.
+	second := valueOf(batch, "records.generated") / batch.About.Duration.Seconds()
+	switch m.Unit {
+	case "records", "requests":
+		if slices.Contains([]string{"records.generated", "records.acked", "records.delivered", "requests.total", "requests.answered"}, name) {
+			return tolerance{0.03, second}, true
+		}
+		if strings.HasPrefix(name, "lag.") {
+			return tolerance{0.25, second}, true
+		}
+		// A small loss must not pass as none.
+		return tolerance{0.25, second / 5}, true
+	case "s":
+		return timeTolerance(m, statistic), true
+	case "member-seconds", "node-seconds":
+		return tolerance{0.1, 1}, true
+	case "bytes/s":
+		// The flow model counts records only. Heartbeats, empty fetches and batch headers add about 30 KB/s.
+		return tolerance{0.2, 30e3}, true
+	case "ratio":
+		return tolerance{0, 0.03}, true
+	case "nines":
+		return tolerance{0, 0.5}, true // a factor of 3 in losses that are a few records
+	case "", "members":
+		return tolerance{0.2, 1}, true // the last event of a run can fall on either side of its end
+	case "records/s":
+		return tolerance{0.1, 1}, true
+	}
+	return tolerance{}, false
+}
+
+func timeTolerance(m *result.Metric, statistic string) tolerance {
+	switch {
+	case statistic == "p50":
+		return tolerance{0.25, 0.02} // a healthy latency, which depends on the moments of batches and polls
+	case statistic == "mean":
+		return tolerance{0.25, 0.1} // a second more for a tenth of the records
+	case m.Kind == result.Distribution, strings.HasPrefix(m.Name, "produce.stall"):
+		return tolerance{0.2, 1}
+	}
+	return tolerance{0.2, 3} // it ends with a heartbeat (2 s and 3 s by default), or is a sum over partitions
+}

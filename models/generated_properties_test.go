@@ -1,0 +1,397 @@
+package models
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// These tests check metamorphic properties: relations between the results of two variants of a
+// generated scenario, which hold whatever the right values are. Both variants use the same seed, so
+// they have the same arrivals and the same replica placement, and one run of each is enough.
+
+var errNotApplicable = errors.New("the property does not apply to this scenario")
+
+// A property returns its violations for a scenario in one model.
+type property func(g generatedRun, spec *scenarios.Spec) ([]violation, error)
+
+// searchProperty checks a property on count generated scenarios, in each of the models that accepts
+// the scenario.
+func searchProperty(t *testing.T, models []string, count int, generate func(seed int) *scenarioDraft, holds property) {
+	t.Helper()
+	for seed := range count {
+		text, accepted := generate(seed).text(), 0
+		spec, err := generatedRun{text: text}.parse()
+		if err != nil {
+			t.Fatalf("%v\n%s", err, text)
+		}
+		for _, model := range models {
+			if _, err := ChoosePlane(spec, model); err != nil {
+				continue
+			}
+			accepted++
+			t.Run(fmt.Sprint(model, "-", seed), func(t *testing.T) {
+				checkGenerated(t, text, func(text string) ([]violation, error) {
+					g := generatedRun{text: text, model: model, cache: new(Stock)}
+					spec, err := g.parse()
+					if err != nil {
+						return nil, err
+					}
+					return holds(g, spec)
+				})
+			})
+		}
+		if accepted == 0 {
+			t.Errorf("no model accepts this scenario:\n%s", text)
+		}
+	}
+}
+
+func bothModels() []string { return []string{"batch", "flow"} }
+
+// simulatePair runs two variants of a scenario, each given by its overrides.
+func (g generatedRun) simulatePair(first, second []string) (a, b *result.Set, err error) {
+	if a, err = g.simulate(first...); err != nil {
+		return nil, nil, err
+	}
+	b, err = g.simulate(second...)
+	return a, b, err
+}
+
+// valueOf is the value of a metric in the first run, or its maximum if it is a distribution. It is
+// NaN if the run has none.
+func valueOf(set *result.Set, name string) float64 {
+	if values := valuesOfDay(set, name); len(values) > 0 {
+		return values[0]
+	}
+	return math.NaN()
+}
+
+func withoutLabels(name string) string {
+	base, _, _ := strings.Cut(name, "{")
+	return base
+}
+
+func newViolation(name, format string, args ...any) violation {
+	return violation{withoutLabels(name), name + ": " + fmt.Sprintf(format, args...)}
+}
+
+// singleClientFaults are all the ways to aim a fault at one client. BROKERS stands for the list of
+// all brokers.
+func singleClientFaults() []string {
+	var all []string
+	for _, client := range []string{"member 1 of readers", "producer app"} {
+		all = append(all,
+			"kind: partition, between: [["+client+"], [BROKERS]]",
+			"kind: network_delay, delay: 2 s, target: "+client,
+			"kind: network_loss, loss: 40 %, target: "+client,
+			"kind: partition, between: [[broker 1], ["+client+"]]",
+			"kind: network_delay, delay: 2 s, between: [["+client+"], [BROKERS]]",
+			"kind: network_loss, loss: 40 %, between: [[BROKERS], ["+client+"]]",
+		)
+	}
+	return append(all,
+		"kind: producer_crash, target: producer app",
+		"kind: consumer_crash, target: member 1 of readers",
+		"kind: consumer_pause, target: member 1 of readers",
+		"kind: consumer_stop, target: member 1 of readers",
+		"kind: slow_downstream, factor: 50, target: member 1 of readers",
+		"kind: rolling_restart, target: members of readers",
+		"kind: node_loss, target: node of readers",
+	)
+}
+
+// TestClientFaultLeavesOtherClientsAlone compares a scenario with and without a fault of one client.
+func TestClientFaultLeavesOtherClientsAlone(t *testing.T) {
+	faults := singleClientFaults()
+	searchProperty(t, bothModels(), effort.Choose(2, len(faults), 8*len(faults)), func(seed int) *scenarioDraft {
+		d := newScenarioDraft("client fault", seed)
+		d.duration = 60
+		addSecondTopic(d)
+		d.moreGroups = append(d.moreGroups, "{group: indexers, topics: [events], members: 2, processing: {time: 1 ms}}")
+		brokers := make([]string, d.brokers)
+		for i := range brokers {
+			brokers[i] = fmt.Sprint("broker ", i+1)
+		}
+		fault := strings.ReplaceAll(faults[seed%len(faults)], "BROKERS", strings.Join(brokers, ", "))
+		if strings.Contains(fault, "node_loss") {
+			d.group = append(d.group, "nodes: {members: 1, start: 20 s, pool: own}")
+		} else {
+			fault += fmt.Sprintf(", duration: %d s", oneOf(d, 10, 40))
+		}
+		d.addFault("at: 10 s, %s", fault)
+		return d
+	}, otherClientsAreUnaffected)
+}
+
+func otherClientsAreUnaffected(g generatedRun, spec *scenarios.Spec) ([]violation, error) {
+	if len(spec.Faults) != 1 {
+		return nil, errNotApplicable
+	}
+	labels := unrelatedClients(spec, &spec.Faults[0])
+	healthy, faulty, err := g.simulatePair([]string{"faults=[]"}, nil)
+	if err != nil {
+		return nil, err
+	}
+	var found []violation
+	for i := range healthy.Metrics {
+		m := &healthy.Metrics[i]
+		base := withoutLabels(m.Name)
+		if !slices.Contains(labels, strings.TrimPrefix(m.Name, base)) {
+			continue
+		}
+		// Counts of records and rebalances are exact. Times and lag vary a little because the
+		// clients share brokers; the faults last at least 10 s and delay by at least 2 s.
+		want, got, allowed := valueOf(healthy, m.Name), valueOf(faulty, m.Name), 0.0
+		switch {
+		case base == "consumers.time", base == "nodes.time":
+			continue // they include the drain, which lasts until the last group has caught up
+		case base == "records.delivered", base == "records.in_flight_at_end", strings.HasPrefix(base, "durability.end_to_end"), base == "records.lost.skipped":
+			continue // a producer's records count as delivered only when every group has them
+		case m.Unit == "s":
+			allowed = 0.5 + 0.2*want
+		case m.Kind == result.Distribution && m.Unit == "records":
+			allowed = 20 + 0.2*want
+		}
+		if math.Abs(got-want) > allowed {
+			found = append(found, newViolation(m.Name, "%.4g with the fault of another client, %.4g without", got, want))
+		}
+	}
+	return found, nil
+}
+
+// unrelatedClients returns the labels of the producers and groups that a fault of one client must
+// not affect: all but the target, and the groups that read what a targeted producer writes.
+func unrelatedClients(spec *scenarios.Spec, f *scenarios.Fault) (labels []string) {
+	producer, group := -1, -1
+	for _, target := range slices.Concat([]scenarios.Target{f.Target}, f.Between[0], f.Between[1]) {
+		switch target.Kind { //nolint:exhaustive // the others are not single clients
+		case scenarios.TargetProducer:
+			producer = target.Producer
+		case scenarios.TargetMember, scenarios.TargetNode:
+			group = target.Group
+		}
+	}
+	if producer < 0 && group < 0 {
+		return nil
+	}
+	for i := range spec.Producers {
+		if i != producer {
+			labels = append(labels, "{producer="+spec.Producers[i].Name+"}")
+		}
+	}
+	for i := range spec.Groups {
+		if i != group && (producer < 0 || !slices.Contains(spec.Groups[i].Topics, spec.Producers[producer].Topic)) {
+			labels = append(labels, "{group="+spec.Groups[i].Name+"}")
+		}
+	}
+	return labels
+}
+
+// TestLongerRunNeverReducesAccumulatedTime ends a run at several points of an incident: while the
+// broker is down, while it starts or catches up, and afterwards.
+func TestLongerRunNeverReducesAccumulatedTime(t *testing.T) {
+	faults := []string{
+		"replace_broker, throttle: SLOW", "disk_loss", "replace_broker", "broker_crash", "broker_stop", "broker_pause", "machine_loss",
+	}
+	searchProperty(t, bothModels(), effort.Choose(1, len(faults), 6*len(faults)), func(seed int) *scenarioDraft {
+		d := newScenarioDraft("longer run", seed)
+		d.replicationFactor, d.members = oneOf(d, 3, 3, 2), 0
+		d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", oneOf(d, 1, 2)))
+		slow := fmt.Sprintf("%d B/s", d.rate*d.recordSize/d.brokers) // less than a broker receives
+		d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s", strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), oneOf(d, 20, 30))
+		return d
+	}, timesAccumulate)
+}
+
+func timesAccumulate(g generatedRun, spec *scenarios.Spec) (found []violation, err error) {
+	if len(spec.Faults) != 1 || spec.Faults[0].At > spec.Duration/3 {
+		return nil, errNotApplicable
+	}
+	var shorter *result.Set
+	for _, share := range []float64{0.4, 0.6, 1, 1.5} {
+		duration := time.Duration(share * float64(spec.Duration)).Round(time.Second)
+		longer, err := g.simulate(fmt.Sprintf("duration=%.0f s", duration.Seconds()))
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range []string{"under_replicated.time", "under_min_isr.time", "leaderless.time", "records.generated"} {
+			// The flow model rounds the times in an incident, so that a run that ends during the
+			// incident can count a little more than the whole incident has.
+			if shorter != nil && valueOf(longer, name) < 0.95*valueOf(shorter, name) {
+				found = append(found, newViolation(name, "%.4g in a run of %v, but %.4g in a run of %v",
+					valueOf(shorter, name), shorter.About.Duration, valueOf(longer, name), duration))
+			}
+		}
+		// A run that ends 15 s or more after the fault includes the broker's fencing, which takes up
+		// to broker.session.timeout.ms and one check, about 10 s.
+		if duration-spec.Faults[0].At >= 15*time.Second && valueOf(longer, "under_replicated.time") == 0 {
+			found = append(found, newViolation("under_replicated.time", "0 in a run of %v in which a broker was down", duration))
+		}
+		shorter = longer
+	}
+	return found, nil
+}
+
+// TestReplacedBrokerAgreesWithLostDisk: after replace_broker and after disk_loss an empty broker
+// replicates the same logs, so the partitions are under-replicated equally long.
+func TestReplacedBrokerAgreesWithLostDisk(t *testing.T) {
+	draft := func(seed int) *scenarioDraft {
+		d := newScenarioDraft("replacement", seed)
+		d.brokers = oneOf(d, 3, 3, 6)
+		d.partitions, d.members = 2*d.brokers, 0
+		return d
+	}
+	// The share of its disk throughput that a broker uses for regular traffic, and the length of the
+	// run in multiples of the time before the fault. Some runs end before the broker has caught up.
+	loads, lengths := []float64{0.55, 0.1, 0.3, 0.7}, []float64{4, 1.2, 2.5}
+	t.Run("hours", func(t *testing.T) {
+		searchProperty(t, []string{"flow"}, effort.Choose(2, 6, 36), func(seed int) *scenarioDraft {
+			d := draft(seed)
+			d.hardware, d.recordSize = "{profile: m7g.xlarge, disk_write: 100 MB/s}", 100_000
+			d.rate = int(loads[seed%len(loads)] * 1000 * float64(d.brokers) / 3)
+			d.duration = int(lengths[seed%len(lengths)] * 7200)
+			d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", oneOf(d, 2, 10))
+			return d
+		}, replacementMatchesDiskLoss)
+	})
+	t.Run("minutes", func(t *testing.T) {
+		searchProperty(t, bothModels(), effort.Choose(0, 2, 12), func(seed int) *scenarioDraft {
+			d := draft(seed)
+			d.hardware, d.recordSize = "{profile: i3en.2xlarge, network: 20 MB/s}", 100_000
+			d.rate = int(loads[seed%len(loads)] * 100 * float64(d.brokers) / 3)
+			d.duration = int(lengths[seed%len(lengths)]*120) + 60
+			d.addFault("at: 2 min, kind: replace_broker, target: broker 1, duration: 60 s")
+			return d
+		}, replacementMatchesDiskLoss)
+	})
+}
+
+func replacementMatchesDiskLoss(g generatedRun, spec *scenarios.Spec) ([]violation, error) {
+	if len(spec.Faults) != 1 || spec.Faults[0].Kind != scenarios.ReplaceBroker {
+		return nil, errNotApplicable
+	}
+	replaced, err := g.simulate()
+	if err != nil {
+		return nil, err
+	}
+	g.text = strings.Replace(g.text, "replace_broker", "disk_loss", 1)
+	lost, err := g.simulate()
+	if err != nil {
+		return nil, err
+	}
+	// A replaced broker stops cleanly and leaves the ISR at once, whereas one that loses its disk
+	// is fenced up to 10 s later. That is a sixth of the shortest outage here.
+	const name, tolerance = "under_replicated.time", 0.25
+	if a, b := valueOf(replaced, name), valueOf(lost, name); math.Abs(a-b) > tolerance*max(a, b) {
+		return []violation{newViolation(name, "%.4g s after replace_broker, %.4g s after disk_loss", a, b)}, nil
+	}
+	return nil, nil
+}
+
+// TestConsumersNeverExceedTheirCapacity gives consumers a backlog in several ways.
+func TestConsumersNeverExceedTheirCapacity(t *testing.T) {
+	backlogs := []func(d *scenarioDraft){
+		func(d *scenarioDraft) { d.utilization = oneOf(d, 1.5, 3) },
+		func(d *scenarioDraft) {
+			d.rateText = fmt.Sprintf("{shape: constant, rate: %d/s, bursts: [{at: 20 s, factor: 5, hold: 20 s}]}", d.rate)
+		},
+		func(d *scenarioDraft) { d.addFault("at: 15 s, kind: broker_pause, target: each, duration: 25 s") },
+		func(d *scenarioDraft) {
+			d.addFault("at: 15 s, kind: %s, target: members of readers, duration: 25 s", oneOf(d, "consumer_crash", "consumer_pause", "consumer_stop"))
+		},
+	}
+	searchProperty(t, bothModels(), effort.Choose(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
+		d := newScenarioDraft("capacity", seed)
+		d.utilization, d.threads = oneOf(d, 0.5, 0.8), oneOf(d, 1, 1, 4)
+		d.group[0], d.groupConfig = "client: java", []string{"max.poll.records: 20"}
+		backlogs[seed%len(backlogs)](d)
+		return d
+	}, deliveryIsWithinCapacity)
+}
+
+func deliveryIsWithinCapacity(g generatedRun, spec *scenarios.Spec) (found []violation, err error) {
+	if len(spec.Groups) != 1 {
+		return nil, errNotApplicable
+	}
+	set, err := g.simulate()
+	if err != nil {
+		return nil, err
+	}
+	group := &spec.Groups[0]
+	perSecond := float64(group.Members*max(1, group.Processing.Threads)) / group.Processing.Time.Seconds()
+	// A model may count the records of a poll all at once, so each member can be one poll ahead.
+	inHand := float64(group.Members) * float64(group.Config.MaxPollRecords)
+	const name = "records.delivered"
+	total := valueOf(set, name)
+	if limit := perSecond*(spec.Duration+spec.Drain).Seconds() + inHand; total > limit {
+		found = append(found, newViolation(name, "%.0f records, but the consumers can process only %.0f", total, limit))
+	}
+	series, ok := set.SeriesNamed(name)
+	if !ok {
+		return nil, errors.New("the result has no time series " + name)
+	}
+	// ahead is the most by which any interval that ends at the current point exceeds the capacity.
+	step, sum, ahead, most := set.Grid.Step.Seconds(), 0.0, 0.0, 0.0
+	for _, rate := range result.Observed(series.Mean) {
+		sum += rate * step
+		ahead = max(0, ahead+(rate-1.01*perSecond)*step)
+		most = max(most, ahead)
+	}
+	if most > inHand {
+		found = append(found, newViolation(name, "the time series shows %.0f records more than %.0f records/s allow", most, perSecond))
+	}
+	// The series can end up to one step before the run does.
+	if math.Abs(sum-total) > perSecond*step+inHand+0.01*total {
+		found = append(found, newViolation(name, "the time series adds up to %.0f records, and the total is %.0f", sum, total))
+	}
+	return found, nil
+}
+
+// TestReassignmentTimeFollowsItsThrottle: a higher throttle never makes a reassignment slower, and a
+// consumer group, which the throttle does not apply to, hardly changes its duration.
+func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
+	moves := []string{"add_brokers, count: 2", "reassign, to: [2, 3, 4]", "remove_broker, target: broker 4", "replace_broker, target: broker 1, duration: 10 s"}
+	searchProperty(t, bothModels(), effort.Choose(1, len(moves), 5*len(moves)), func(seed int) *scenarioDraft {
+		d := newScenarioDraft("throttle", seed)
+		d.brokers, d.rate, d.recordSize, d.duration = oneOf(d, 4, 6), 20, 100_000, 240
+		d.partitions = 3 * d.brokers
+		d.producer = append(d.producer[:2], "keys: {count: 10000}")
+		d.addFault("at: 90 s, kind: %s, throttle: %d MB/s", moves[seed%len(moves)], oneOf(d, 5, 8))
+		return d
+	}, throttleDecidesReassignment)
+}
+
+func throttleDecidesReassignment(g generatedRun, spec *scenarios.Spec) (found []violation, err error) {
+	if len(spec.Faults) != 1 || spec.Faults[0].Move == nil {
+		return nil, errNotApplicable
+	}
+	usual, unread, err := g.simulatePair(nil, []string{"consumers=[]"})
+	if err != nil {
+		return nil, err
+	}
+	g.text = strings.Replace(g.text, " MB/s", "0 MB/s", 1)
+	faster, err := g.simulate()
+	if err != nil {
+		return nil, err
+	}
+	// Brokers enforce a throttle over 11 windows of 1 s (replication.quota.window.num), so a
+	// reassignment proceeds in bursts and can end one burst earlier or later.
+	const name, burst = "reassign.time", 11
+	took := valueOf(usual, name)
+	if alone := valueOf(unread, name); !(math.Abs(took-alone) <= burst) {
+		found = append(found, newViolation(name, "%.4g s with consumers, %.4g s without", took, alone))
+	}
+	if quick := valueOf(faster, name); !(quick <= took+1) {
+		found = append(found, newViolation(name, "%.4g s, but %.4g s with ten times the throttle", took, quick))
+	}
+	return found, nil
+}
