@@ -15,3 +15,10 @@ func (s *resolver) warnOfClientLinks(f *Fault, at place) {
 		}
 	}
 }
+
+// warnOfLastingChange warns of a config_change with a duration, which nothing undoes.
+func (s *resolver) warnOfLastingChange(f *Fault, at place) {
+	if f.Kind == ConfigChange && f.Duration != Forever {
+		s.doubt(at, "the duration of this config_change is ignored, and the settings stay until the end; add a second config_change that restores them")
+	}
+}

@@ -85,7 +85,11 @@ func (s *Spec) TargetWords(t *Target) string {
 			return fmt.Sprintf("instance %d of %s", t.Node, s.Services[t.Service].Name)
 		}
 		return s.Services[t.Service].Name
-	case TargetActiveController, TargetRandomBroker, TargetEach, TargetClients:
+	case TargetClients:
+		if t.OneCluster {
+			return "clients of cluster " + s.Clusters[t.Cluster].Name
+		}
+	case TargetActiveController, TargetRandomBroker, TargetEach:
 	}
 	return t.Kind.String()
 }

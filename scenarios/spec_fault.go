@@ -72,4 +72,7 @@ type Target struct {
 	Producer  int // Node: which of its instances, from 1, or 0 for all
 	Service   int `json:",omitempty"` // the same
 	Rack      string
+	// OneCluster limits TargetClients to the clients of Cluster, which the fault names. It is not
+	// part of the hash, so that stored scenarios keep theirs.
+	OneCluster bool `json:"-"`
 }

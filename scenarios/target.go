@@ -56,6 +56,11 @@ func (t *Target) NamesClients() bool {
 	return t.Kind == TargetMember || t.Kind == TargetProducer || t.Kind == TargetService || t.Kind == TargetNode
 }
 
+// HasClientsOf reports whether a target stands for all clients of a cluster.
+func (t *Target) HasClientsOf(cluster int) bool {
+	return t.Kind == TargetClients && (!t.OneCluster || t.Cluster == cluster)
+}
+
 // written is a target's text taken apart, before its names are looked up.
 type written struct {
 	kind   TargetKind
@@ -164,6 +169,7 @@ func (s *resolver) target(text string, cluster int) (Target, error) {
 	case TargetService:
 		return s.serviceTarget(t, w)
 	case NoTarget, TargetClients:
+		t.OneCluster = cluster >= 0 && len(s.spec.Clusters) > 1
 		return t, nil
 	case TargetBroker, TargetController, TargetActiveController, TargetRack, TargetRandomBroker, TargetEach:
 	}

@@ -33,6 +33,7 @@ func (s *resolver) listWarnings() {
 	for i := range s.spec.Faults {
 		s.warnOfDeploy(&s.spec.Faults[i], s.file.faults.is[i].node.at)
 		s.warnOfForgottenOffsets(&s.spec.Faults[i], s.file.faults.is[i].node.at)
+		s.warnOfLastingChange(&s.spec.Faults[i], s.file.faults.is[i].node.at)
 		s.warnOfClientLinks(&s.spec.Faults[i], s.file.faults.is[i].node.at)
 		s.warnOfSharedDisk(&s.spec.Faults[i], s.file.faults.is[i].node.at)
 	}

@@ -29,8 +29,21 @@ type faultState struct {
 // An activeFault is a fault that has begun: what it hit.
 type activeFault struct {
 	begun bool
+	ended bool
 	nodes []nodeID
 	links []int
+}
+
+// slowdown returns the factor of the latest slow_disk or slow_cpu fault that is still active on a
+// broker, or 1 if there is none.
+func (s *faultState) slowdown(spec *scenarios.Spec, kind scenarios.FaultKind, b nodeID) float64 {
+	factor, latest := 1.0, time.Duration(-1)
+	for i := range s.active {
+		if a, f := &s.active[i], &spec.Faults[i]; f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.nodes, b) {
+			factor, latest = f.Factor, f.At
+		}
+	}
+	return factor
 }
 
 // scheduleFaults plans every fault of the scenario.
@@ -159,6 +172,7 @@ func (w *breakage) onHeal(now sim.Time, i int32) {
 		w.engine.Schedule(now.Add(tickStep), evHeal, sim.Entity(i), 0)
 		return
 	}
+	a.ended = true
 	for _, n := range a.nodes {
 		w.tellFault(now, i, n, false)
 		switch f.Kind {
@@ -167,9 +181,9 @@ func (w *breakage) onHeal(now sim.Time, i int32) {
 		case scenarios.BrokerPause:
 			w.resumeBroker(now, n)
 		case scenarios.SlowDisk:
-			w.machines.host.Slow(now, int(n), 1)
+			w.machines.host.Slow(now, int(n), w.faults.slowdown(w.plan.spec, f.Kind, n))
 		case scenarios.SlowCPU:
-			w.machines.host.SlowCPU(int(n), 1)
+			w.machines.host.SlowCPU(int(n), w.faults.slowdown(w.plan.spec, f.Kind, n))
 		case scenarios.ConsumerCrash, scenarios.ConsumerStop:
 			if i := w.memberOf(n); !w.groupOf(i).MovesTasks() {
 				w.restartMember(now, i)

@@ -63,7 +63,7 @@ func clientsAt(t *testing.T, faults string, when time.Duration) (affected []stri
 func TestNetworkFaultAffectsOnlyItsTarget(t *testing.T) {
 	for target, want := range map[string]string{
 		"producer app":       "app/1 app/2",
-		"producer shop":    "shop/1 shop/2",
+		"producer shop":      "shop/1 shop/2",
 		"instance 2 of shop": "shop/2",
 		"service shop":       "shop/1 shop/2",
 		"member 2 of copy":   "copy/2 member:copy/2", // with its own producer
@@ -138,4 +138,21 @@ func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
 			t.Errorf("%s: class %q: %s", c.fault, told.Class, told.Why)
 		}
 	}
+}
+
+// A short slowdown inside a long one does not end the long one.
+func TestOverlappingSlowdownsHealIndependently(t *testing.T) {
+	slowest := func(faults string) float64 {
+		latency, _ := act{
+			duration: "10 s", warmup: "6 s", faults: faults,
+			producers: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
+		}.set(t).run(0).most("produce.latency")
+		return float64(latency)
+	}
+	const long = "  - {at: 1 s, kind: slow_cpu, target: broker 1, factor: 200}\n"
+	alone := slowest(long)
+	within(t, "latency without a fault, relative to the slowdown", slowest("")/alone, 0, 0.4)
+	// The largest of 20 latencies varies by less than a factor of two.
+	within(t, "latency after the short slowdown, relative to the long one alone",
+		slowest(long+"  - {at: 2 s, kind: slow_cpu, target: broker 1, factor: 2, duration: 1 s}\n")/alone, 0.5, 2)
 }

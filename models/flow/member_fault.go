@@ -47,7 +47,7 @@ func (g *readers) expectFaults(spec *scenarios.Spec, group int) {
 		case f.Kind == scenarios.NodeLoss && f.Target.Group == group:
 			g.expect(memberFault{at: sim.Time(f.At), what: nodeIsLost, fault: i})
 		case begins == 0:
-		case f.Target.Kind == scenarios.TargetClients, f.Target.Kind == scenarios.TargetMember && f.Target.Group == group && f.Target.Node == 0:
+		case f.Target.HasClientsOf(g.spec.Cluster), f.Target.Kind == scenarios.TargetMember && f.Target.Group == group && f.Target.Node == 0:
 			g.expect(memberFault{at: sim.Time(f.At), what: allMembers, fault: i})
 		case f.Target.Kind == scenarios.TargetMember && f.Target.Group == group:
 			g.expectFault(f, int32(f.Target.Node-1), sim.Time(f.At))

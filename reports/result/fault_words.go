@@ -19,7 +19,7 @@ func (f *Fault) InWords() string {
 	case "each":
 		who, was = "all brokers", " were "
 	case "clients":
-		who, was = "all clients", " were "
+		who, was = "all "+whom, " were "
 	}
 	if what, is := suffered()[kind]; is {
 		return who + was + what
