@@ -3,6 +3,7 @@ package scenarios
 // warnOfConsumer warns of a group whose settings keep it from reading. A day would let it read.
 func (s *resolver) warnOfConsumer(g *Group, f *value[fileConsumer]) {
 	s.warnOfBackoff(g, f.node.at)
+	s.warnOfFetchWait(g, f.node.at)
 	switch c := &g.Config; {
 	case c.ResetNone:
 		s.warn(f.node.at, "group %s reads nothing: it begins without a committed offset, and auto.offset.reset: none gives it none; write earliest or latest", g.Name)

@@ -109,6 +109,9 @@ func lagOfDay(set *result.Set, spec *scenarios.Spec, run int) (title, why string
 	if words := delayedByState(set, spec, g, run, at, line.Max[worst]); words != "" {
 		return title, words
 	}
+	if words := whyFetchWait(spec, g, int(members), time.Duration(line.Max[worst]*float64(time.Second))); words != "" {
+		return title, words
+	}
 	return title, tooSlow(set, spec, g, members, since, at)
 }
 
@@ -117,7 +120,8 @@ func lagOfDay(set *result.Set, spec *scenarios.Spec, run int) (title, why string
 func brokeMeanwhile(spec *scenarios.Spec, g *scenarios.Group, from, to time.Duration) string {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		others := f.Target.Kind == scenarios.TargetMember && spec.Groups[f.Target.Group].Name != g.Name
+		others := f.Target.Kind == scenarios.TargetMember && spec.Groups[f.Target.Group].Name != g.Name ||
+			f.Target.Kind == scenarios.TargetClients && !f.Target.HasClientsOf(g.Cluster)
 		slow := f.Kind == scenarios.SlowDownstream && (f.Duration == scenarios.Forever || f.At+f.Duration > from)
 		deaf := g.Forward != nil && f.Target.Cluster == spec.Topics[*g.Forward].Cluster && (f.Duration == scenarios.Forever || f.At+f.Duration > from)
 		if f.Kind.Traits().Hits == scenarios.Services {

@@ -190,7 +190,7 @@ func (t *teller) ruleLag() {
 	case "silent member", "rebalance":
 		t.rule("A partition has no owner from the moment its member leaves, or is removed after session.timeout.ms, until all members have joined again and the new owner has its share.",
 			"clients/.../consumer/internals/AbstractCoordinator.java")
-	case classQuota, classConsumerNetwork: // which have their own
+	case classQuota, classConsumerNetwork, classFetchWait: // which have their own
 	case "never written", "not written":
 		t.rule("Who copies records commits only what the other topic has, reads on only while its producer takes records, and fails at one that can never be written.",
 			"connect/.../runtime/AbstractWorkerSourceTask.java, sendRecords")
@@ -207,6 +207,8 @@ func (t *teller) cureLag(g *scenarios.Group, p int32) {
 		offers = []func(*scene) []Cure{copiesOfOffsets, shorterSession, shorterMemberSession}
 	case "no leader to read from", "silent replica":
 		offers = []func(*scene) []Cure{pauseBetweenRestarts, shorterSession}
+	case classFetchWait:
+		offers = []func(*scene) []Cure{shorterFetchWait}
 	case "new leader":
 		offers = []func(*scene) []Cure{fresherMetadata, pauseBetweenRestarts}
 	case "failing record":
@@ -319,6 +321,9 @@ func (t *teller) blameSpeed(w *wait, group, owner int32, busy float64) string {
 	}
 	if class := t.blameServices(w, g); class != "" {
 		return class
+	}
+	if busy < 0.8 && t.blameFetchWait(w, group) {
+		return classFetchWait
 	}
 	if busy < 0.5 {
 		return t.blameFinding(w, g)

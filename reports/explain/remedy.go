@@ -44,6 +44,7 @@ func remedies() []remedy {
 		{[]string{"records.lost.acked", AtRisk}, waitForReplicas},
 		{[]string{Stall, lost, Lag, latency}, pauseBetweenRestarts},
 		{[]string{Lag, "records.lost.buffer", "records.lost.expired", latency}, largerQuota},
+		{[]string{Lag}, shorterFetchWait},
 		{[]string{Lag}, spareNodes},
 		{[]string{Lag}, deadLetters},
 		{[]string{Lag}, laterRetries},

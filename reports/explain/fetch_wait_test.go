@@ -1,0 +1,44 @@
+package explain_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/explain"
+)
+
+// Both models show the lag of a long fetch wait and name it, but not for a group that is too slow.
+func TestFetchWaitIsNamed(t *testing.T) {
+	effort.Slow(t)
+	const scenario = `scenario: long-fetch-wait
+duration: 3 min
+replications: 1
+cluster: {brokers: 3}
+topics: [{name: events, partitions: 12, replication_factor: 3}]
+producers: [{name: app, topic: events, rate: 100/s, record_size: 1 KB}]
+consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s}, config: {fetch.min.bytes: 20000000, fetch.max.wait.ms: 15000}}]
+`
+	for processing, named := range map[string]bool{"0.5 ms": true, "40 ms": false} {
+		spec := parse(t, fmt.Sprintf(scenario, processing))
+		set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: "flow"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		followed, _, err := models.Follow(t.Context(), spec, models.Options{}, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for model, why := range map[string]string{"flow": explain.CauseOfAll(set, spec, explain.Lag, 0).Why, "batch": explain.Cause(followed, explain.Lag).Why} {
+			if strings.Contains(why, "fetch.max.wait.ms") != named {
+				t.Errorf("%s model, %s per record: %s", model, processing, why)
+			}
+		}
+		// One wait, plus the processing of a response.
+		if lag, _ := set.Metric(explain.Lag); named && (lag.Column("max")[0] < 14 || lag.Column("max")[0] > 18) {
+			t.Errorf("the flow model's lag is %v s, want about 15", lag.Column("max"))
+		}
+	}
+}
