@@ -234,7 +234,8 @@ func (w *logs) answerConsume(now sim.Time, id msgID) {
 
 // fillConsume puts batches into an answer, up to a limit but one at least, and returns their bytes. A broker cuts a log
 // at the byte, so that cut more belong to batches that do not fit (FileRecords.slice): clients drop those, and quotas count them.
-// The response is full if a partition with readable records got none.
+// They also use up the room of later partitions (ReplicaManager.readFromLog). The response is full if a
+// partition with readable records got none.
 func (w *logs) fillConsume(m *message, config *scenarios.ConsumerConfig, limit int64) (total, cut int64, full bool) {
 	m.entries = m.entries[:0]
 	for k := range m.parts {
@@ -258,7 +259,7 @@ func (w *logs) fillConsume(m *message, config *scenarios.ConsumerConfig, limit i
 		if p.from >= end {
 			continue
 		}
-		bytes, left := w.fillPart(m, p, rep, end, int64(config.PartitionFetchMax), limit-total, total == 0)
+		bytes, left := w.fillPart(m, p, rep, end, int64(config.PartitionFetchMax), limit-total-cut, total == 0)
 		cut, total = cut+max(0, min(left, limit-total-bytes-cut)), total+bytes
 		p.high, full = int32(len(m.entries)), full || bytes == 0
 	}
