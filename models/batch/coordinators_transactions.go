@@ -28,7 +28,7 @@ func (w *coordinators) offerOffsets(now sim.Time, i memberID) (wait time.Duratio
 	switch {
 	case m.spoiled || m.failed || m.machine.HasStaleAssignment(): // kgo's GroupTransactSession aborts when partitions are revoked
 		return 0, offerRefused
-	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || w.saysNothing(g.coordinator) || !w.processes[g.coordinator].up):
+	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || w.saysNothing(g.coordinator, m.node) || !w.processes[g.coordinator].up):
 		return later, offerLater
 	case err != groups.NoGroupError:
 		return 0, offerRefused
@@ -39,7 +39,7 @@ func (w *coordinators) offerOffsets(now sim.Time, i memberID) (wait time.Duratio
 		return markersWait, offerLater
 	}
 	if t.began == sim.Never {
-		if _, standing := w.coordinator(now, m.writer); standing != coordinates {
+		if _, standing := w.coordinator(now, m.writer, g.coordinator); standing != coordinates {
 			return later, offerLater
 		}
 		t.begin(now)

@@ -121,6 +121,19 @@ func TestRestartedMemberStaysCutOff(t *testing.T) {
 	}
 }
 
+// Another producer's partition must not hold up transactions, whichever comes first in the file.
+func TestTransactionsIgnoreAnotherProducersPartition(t *testing.T) {
+	o := act{
+		topics: events + "  - {name: other, partitions: 1, replication_factor: 3}\n",
+		producers: "  - {name: victim, topic: other, rate: 10/s, record_size: 100 B}\n" +
+			"  - {name: p, topic: events, rate: 20/s, record_size: 100 B, config: {transactional.id: p}}\n",
+		consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
+		faults:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
+	}.set(t).run(0)
+	lag, _ := o.most("lag.time")
+	within(t, "lag in seconds", float64(lag)/1e9, 0, 2)
+}
+
 func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
 	for _, c := range []struct{ fault, metric, class, why string }{
 		{"partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]]", explain.Lag, "silent member", "member 1 of g was cut off from the brokers"},

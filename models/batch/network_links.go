@@ -7,6 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
+// noNode stands in for the sender of a request that does not cross the network.
+const noNode nodeID = -1
+
 // link is the index in network.links of the link between two nodes, in either direction. At least
 // one of them is a server: clients do not connect to each other, so the table has nodes × servers
 // entries and grows linearly with the number of clients.
@@ -86,4 +89,14 @@ func (w *network) linkDelay(f *linkFault, stream int32) time.Duration {
 		lost = max(tcpRetransmit, 2*lost)
 	}
 	return max(d+lost, 0)
+}
+
+// roundTripPenalty draws the time that delay and packet loss add to a request and its response,
+// for exchanges that are not simulated as messages.
+func (w *network) roundTripPenalty(a, b nodeID, stream int32) time.Duration {
+	if w.linkFaults == 0 {
+		return 0
+	}
+	f := &w.links[w.link(a, b)]
+	return w.linkDelay(f, stream) + w.linkDelay(f, stream)
 }

@@ -148,10 +148,11 @@ const (
 )
 
 // coordinator is who coordinates a producer instance's transactions: the leader of its partition of __transaction_state.
-// Who has asked a broker that is silent by now asks no other until its patience is over.
-func (w *requests) coordinator(now sim.Time, i producerID) (*replica, standing) {
+// Who has asked a broker that is silent by now asks no other until its patience is over. The request comes from the
+// given node, or from noNode if the coordinator acts by itself.
+func (w *requests) coordinator(now sim.Time, i producerID, from nodeID) (*replica, standing) {
 	t := &w.transactions.of[i]
-	if t.asked >= 0 && w.saysNothing(t.asked) && now < t.since.Add(brokerPatience) {
+	if t.asked >= 0 && w.saysNothing(t.asked, from) && now < t.since.Add(brokerPatience) {
 		return nil, silent
 	}
 	t.asked = -1
@@ -159,7 +160,7 @@ func (w *requests) coordinator(now sim.Time, i producerID) (*replica, standing) 
 	switch {
 	case !led:
 		return nil, absent
-	case w.saysNothing(lead.broker):
+	case w.saysNothing(lead.broker, from):
 		t.asked, t.since = lead.broker, now
 		return nil, silent
 	case !w.takes(lead):
@@ -174,10 +175,10 @@ func (w *requests) coordinator(now sim.Time, i producerID) (*replica, standing) 
 	return lead, coordinates
 }
 
-// saysNothing says whether requests to a broker get lost, so that their senders wait.
-func (w *requests) saysNothing(b nodeID) bool {
+// saysNothing reports whether a node's requests to broker b get lost, so that the node waits.
+func (w *requests) saysNothing(b, from nodeID) bool {
 	p := &w.processes[b]
-	return !p.hostUp || p.paused || !w.reachable(nodeID(w.plan.producerAt), b)
+	return !p.hostUp || p.paused || from != noNode && !w.reachable(from, b)
 }
 
 // takes says whether a registered leader writes what is to be committed.
@@ -190,7 +191,7 @@ func (w *requests) exchange(now sim.Time, from, to nodeID) time.Duration {
 	stream := int32(from)
 	wake := w.drawn(w.shared.wakes[to], stream)
 	d := w.machines.Take(int(to), now, endRequest, wake).Sub(now) + 2*wake // it passes three threads
-	d += w.delayBetween(from, to, stream) + w.delayBetween(to, from, stream)
+	d += w.delayBetween(from, to, stream) + w.delayBetween(to, from, stream) + w.roundTripPenalty(from, to, stream)
 	if w.client(from) {
 		d += w.clientDelay(to, stream) + w.clientDelay(to, stream)
 	}
@@ -207,7 +208,7 @@ func (w *requests) replication(lead *replica) time.Duration {
 			continue
 		}
 		stream := int32(f.broker)
-		d := w.delayBetween(lead.broker, f.broker, stream) + w.delayBetween(f.broker, lead.broker, stream) +
+		d := w.delayBetween(lead.broker, f.broker, stream) + w.delayBetween(f.broker, lead.broker, stream) + w.roundTripPenalty(f.broker, lead.broker, stream) +
 			w.drawn(w.shared.fetchers[f.broker], stream) + w.drawn(w.shared.wakes[f.broker], stream) + 3*w.drawn(w.shared.wakes[lead.broker], stream)
 		longest = max(longest, d)
 	}
@@ -223,7 +224,7 @@ func (w *requests) enrol(now sim.Time, id msgID) bool {
 	if !w.producer[i].config.Transactional || m.enrolled || w.enrolled(i, m) || w.isStale(&w.batches[m.parts[0].batch]) {
 		return false
 	}
-	lead, standing := w.coordinator(now, i)
+	lead, standing := w.coordinator(now, i, m.to)
 	wait := markerRetry
 	switch {
 	case standing == silent:
@@ -293,7 +294,7 @@ func (w *requests) late(b *batchState) bool {
 // decide is a coordinator taking the request to commit a transaction: it answers when its decision is committed to its log,
 // and has the markers written then (TransactionCoordinator.endTransaction). It is false where nobody takes it yet.
 func (w *requests) decide(now sim.Time, i producerID) (answered sim.Time, done bool) {
-	lead, standing := w.coordinator(now, i)
+	lead, standing := w.coordinator(now, i, w.producerNode(i))
 	if standing != coordinates || w.transactions.of[i].decided {
 		return 0, false
 	}
@@ -322,7 +323,7 @@ func (w *requests) mark(now, from sim.Time, i producerID, commits bool) {
 // holds readers back for as long (TransactionMarkerChannelManager).
 func (w *requests) onMarkers(now sim.Time, i producerID) {
 	t := &w.transactions.of[i]
-	_, standing := w.coordinator(now, i)
+	_, standing := w.coordinator(now, i, noNode)
 	rest := t.holds[:0]
 	for _, p := range t.holds {
 		lead, led := w.highWatermark(p)
@@ -352,7 +353,7 @@ func (w *requests) onTransactionCheck(now sim.Time, i producerID) {
 	if t := &w.transactions.of[i]; t.began == sim.Never || t.decided || t.began.Add(w.producer[i].config.TransactionTimeout) >= now {
 		return
 	}
-	if _, standing := w.coordinator(now, i); standing == coordinates {
+	if _, standing := w.coordinator(now, i, noNode); standing == coordinates {
 		w.warnOfSlowPoll(i)
 		if r := w.recorder; r != nil {
 			r.Timeouts = append(r.Timeouts, story.TransactionTimeout{At: sinceStart(now), Producer: int32(i), Epoch: w.transactions.of[i].number})
