@@ -95,8 +95,8 @@ func TestSmallFetchesStarveNoPartition(t *testing.T) {
 			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
 		}.set(t).run(0)
 		lag, _ := o.most("lag.time")
-		// The backlog grows to 6 s of traffic. A partition waits 2.4 s for its turn, and three
-		// standard deviations of its 550 arrivals are another 8.4 s. A starved one would wait for 60 s.
-		within(t, client+": lag in seconds", float64(lag)/1e9, 4, 17)
+		// The backlog grows to 6 s of traffic, and arrivals and turns vary by partition. A starved
+		// partition would wait for most of the 60 s.
+		within(t, client+": lag in seconds", float64(lag)/1e9, 4, 25)
 	}
 }

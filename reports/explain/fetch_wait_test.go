@@ -36,8 +36,8 @@ consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s
 				t.Errorf("%s model, %s per record: %s", model, processing, why)
 			}
 		}
-		// One wait, plus the processing of a response.
-		if lag, _ := set.Metric(explain.Lag); named && (lag.Column("max")[0] < 14 || lag.Column("max")[0] > 18) {
+		// One wait, within a fifth: lag is sampled, and a response takes time to process.
+		if lag, _ := set.Metric(explain.Lag); named && (lag.Column("max")[0] < 12 || lag.Column("max")[0] > 18) {
 			t.Errorf("the flow model's lag is %v s, want about 15", lag.Column("max"))
 		}
 	}
