@@ -138,7 +138,7 @@ func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
 	for _, c := range []struct{ fault, metric, class, why string }{
 		{"partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]]", explain.Lag, "silent member", "member 1 of g was cut off from the brokers"},
 		{"network_delay, target: members of g, delay: 2 s", explain.Lag, "consumer network", "member 1 of g fetched from broker 1 over a slow network"},
-		{"partition, between: [[broker 1], [producer p]]", explain.Stall, "network", ""},
+		{"partition, between: [[broker 1], [producer p]]", explain.Stall, "network", "producer p was cut off"},
 		{"network_delay, target: producer p, delay: 2 s", explain.Stall, "slow", ""},
 	} {
 		_, _, s := followed(t, parse(t, act{

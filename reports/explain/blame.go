@@ -86,6 +86,8 @@ type weight struct {
 	// What vanished crashed with its machine: nobody closed its connections.
 	vanished    time.Duration
 	moved, slow bool
+	// producerCut is true if the cut was aimed at the producer, and other clients reached the leader.
+	producerCut bool
 }
 
 // follower is for how long a follower did not fetch, for whatever reason.
@@ -397,6 +399,9 @@ func (t *teller) blameFollower(producer *scenarios.Producer, w *weight) string {
 }
 
 func (t *teller) blameNetwork(producer *scenarios.Producer, w *weight) string {
+	if w.producerCut {
+		t.told.Why = "producer " + producer.Name + " was cut off from the partition's leader"
+	}
 	t.rule("Packets that are dropped are no error: a client waits for its own timeout, and then for the next attempt to connect that gets through.",
 		"clients/.../NetworkClient.java; the kernel's TCP retransmissions")
 	waits := producer.Config.RequestTimeout + producer.Config.RequestOverhead

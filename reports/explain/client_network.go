@@ -74,7 +74,9 @@ func (t *teller) weighProducerLinks(w *weight, p int32, producer *scenarios.Prod
 		node := t.ProducerNode(int32(i))
 		// A fault that separates the leader from all clients is in w already, and ends with its leadership.
 		if t.Spec.Producers[t.Producers[i].Spec].Name == producer.Name && t.parted(leader, story.Clients, from, to) == 0 {
-			w.cut = max(w.cut, t.parted(leader, node, from, to))
+			if cut := t.parted(leader, node, from, to); cut > w.cut {
+				w.cut, w.producerCut = cut, true
+			}
 			w.slow = w.slow || t.degrading(leader, node, from, to) != nil
 		}
 	}
