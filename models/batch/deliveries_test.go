@@ -82,6 +82,9 @@ func TestDeliveriesThatOnceFailed(t *testing.T) {
 	t.Parallel()
 	checkDelivery(t, 563, "exactly_once")  // a batch is appended during a leader change
 	checkDelivery(t, 114, "exactly_once")  // a replaced coordinator holds JoinGroup requests
+	checkDelivery(t, 532, "exactly_once")  // the last transaction is aborted, so the run is not over
+	checkDelivery(t, 1592, "exactly_once") // one response fails several batches of a fenced franz-go producer
+	checkDelivery(t, 1799, "exactly_once") // a revocation ends within the poll that began it
 	checkDelivery(t, 1761, "at_most_once") // a commit overtakes the previous one
 }
 

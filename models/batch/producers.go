@@ -284,7 +284,8 @@ func (w *producers) batchDone(now sim.Time, i producerID, e *producer.Effect) {
 	case producer.OutcomeExpired, producer.OutcomeRetriesExhausted, producer.OutcomeFatal, producer.OutcomeBufferFull,
 		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit:
 		b.fate = fateFailed
-		if e.Outcome != producer.OutcomeSplit && w.isFenced(i) {
+		// One response can fail several batches, and the application may have recovered after the first.
+		if e.Outcome != producer.OutcomeSplit && (w.isFenced(i) || e.Error == producer.ProduceInvalidProducerEpoch && w.isStale(b)) {
 			w.onFenced(now, i, b)
 		}
 	}

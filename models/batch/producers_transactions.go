@@ -115,7 +115,7 @@ func (w *producers) isFenced(i producerID) bool {
 // transaction without waiting for its commit interval.
 func (w *producers) onFenced(now sim.Time, i producerID, b *batchState) {
 	b.aborted, b.timedOut = true, true
-	if s := &w.producer[i].stint; s.stage == writing {
+	if s := &w.producer[i].stint; s.stage == writing && w.isFenced(i) {
 		w.engine.Schedule(now, evTransaction, w.producerNode(i), s.number)
 	}
 }

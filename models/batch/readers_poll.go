@@ -157,7 +157,9 @@ func (w *readers) enterPoll(now sim.Time, i memberID) {
 	w.drive(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnPoll(now, out)
 	})
-	m = &w.consumers.members[i]
+	if m = &w.consumers.members[i]; m.processing { // a revocation with nothing to commit has already resumed polling
+		return
+	}
 	w.autoCommit(now, i)
 	if m.head < len(m.buffered) {
 		w.pollNow(now, i)

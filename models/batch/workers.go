@@ -72,14 +72,33 @@ func (w *workers) dropWork(now sim.Time, i memberID) {
 	if m.exactlyOnce() && w.producer[m.writer].stint.stage == ended {
 		w.countWork(now, i)
 	}
-	m.uncertain, m.certain, m.due, m.spoiled = m.uncertain[:0], 0, false, false
+	w.undoWork(i)
+	m.certain, m.due, m.spoiled = 0, false, false
+}
+
+// undoWork discards what a member has processed and not committed. Those records count as lag again, unless another
+// member has processed them since.
+func (w *workers) undoWork(i memberID) {
+	m := &w.consumers.members[i]
+	g := &w.consumers.groups[m.group]
+	for k := range m.uncertain {
+		r := &m.uncertain[k]
+		next := max(r.offset, g.committed[r.flat])
+		if owner := g.owner[r.flat]; owner >= 0 && owner != i {
+			other := &w.consumers.members[owner]
+			next = max(next, other.owned[other.slot[r.flat]].done)
+		}
+		g.processed[r.flat] = min(g.processed[r.flat], next)
+	}
+	m.uncertain = m.uncertain[:0]
 }
 
 // workAborted has a member begin again where its group's offsets are.
 func (w *workers) workAborted(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
 	m.spoiled, m.due, m.certain = false, false, 0
-	m.uncertain, m.copies = m.uncertain[:0], m.copies[:0]
+	m.copies = m.copies[:0]
+	w.undoWork(i)
 	if m.processing && m.committing == 0 { // franz-go revokes during a poll: the application drops that poll and starts the next
 		w.tickets++
 		m.committing = w.tickets
