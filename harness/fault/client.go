@@ -68,22 +68,13 @@ func (e *Executor) clientsOf(t *scenarios.Target) (names []Client) {
 // deploy restarts the pods of a group one after the other. The pause begins when all consumers of a
 // pod have joined again. Each consumer is a process of its own.
 func (e *Executor) deploy(ctx context.Context, i int, f *scenarios.Fault) error {
-	first := true
-	for names := range slices.Chunk(e.clientsOf(&f.Target), e.spec.Groups[f.Target.Group].PerPod()) {
-		var pod []Process
-		for _, name := range names {
-			p, err := e.site.Client(name)
-			if err != nil {
-				return err
-			}
-			at, err := p.Leave()
-			if err != nil {
-				return err
-			}
-			if first {
-				e.happened(i, at, nil)
-			}
-			pod, first = append(pod, p), false
+	for k, names := range slices.Collect(slices.Chunk(e.clientsOf(&f.Target), e.spec.Groups[f.Target.Group].PerPod())) {
+		pod, at, err := e.stopPod(names)
+		if err != nil {
+			return err
+		}
+		if k == 0 {
+			e.happened(i, at, nil)
 		}
 		stopped := func() (bool, error) { return !slices.ContainsFunc(pod, Process.Running), nil }
 		if !e.await(ctx, stopped) || !SleepUntil(ctx, time.Now().Add(f.Duration)) {
@@ -104,6 +95,24 @@ func (e *Executor) deploy(ctx context.Context, i int, f *scenarios.Fault) error 
 		}
 	}
 	return nil
+}
+
+// stopPod asks the consumers of a pod to leave, and returns them and the time of the first request.
+func (e *Executor) stopPod(names []Client) (pod []Process, first time.Time, err error) {
+	for _, name := range names {
+		p, err := e.site.Client(name)
+		if err != nil {
+			return nil, first, err
+		}
+		at, err := p.Leave()
+		if err != nil {
+			return nil, first, err
+		}
+		if pod = append(pod, p); len(pod) == 1 {
+			first = at
+		}
+	}
+	return pod, first, nil
 }
 
 func breakClient(p Process, f *scenarios.Fault) (time.Time, error) {

@@ -45,8 +45,10 @@ func TestWhoReturnsCopies(t *testing.T) {
 		// Of three brokers the last one sends the 2 x 40 MB/s that the others missed. Its network has 200 MB/s,
 		// less 40 for consumers and 80 for new records.
 		{
-			"all but one", breakage{away: 10 * time.Minute, brokers: []kafka.BrokerID{1, 2}},
-			[]string{"cluster.brokers", "3", "cluster.hardware.network", "200 MB/s", "cluster.config.num.replica.fetchers", "8"}, 605 * time.Second * 80 / 80, false,
+			"all but one",
+			breakage{away: 10 * time.Minute, brokers: []kafka.BrokerID{1, 2}},
+			[]string{"cluster.brokers", "3", "cluster.hardware.network", "200 MB/s", "cluster.config.num.replica.fetchers", "8"},
+			605 * time.Second * 80 / 80, false,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

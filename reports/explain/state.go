@@ -17,7 +17,7 @@ func delayedByState(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, r
 	}
 	pause := 0.0
 	if m, found := set.Metric("rebalance.pause{group=" + g.Name + "}"); found && run < len(m.Column("value")) {
-		pause = m.Column("value")[run]
+		pause = min(lag, m.Column("value")[run]) // a group without members or load pauses without lagging
 	}
 	switch paused := pause >= lag/2; { // then the pause is the main cause
 	case paused && pause > 1.5*g.Config.SessionTimeout.Seconds(): // longer than any rebalance
@@ -33,10 +33,7 @@ func delayedByState(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, r
 // delayedByWarmups explains a lag that kept growing until a time because the instances that the
 // autoscaler had added were still warming up. It returns "" for any other lag.
 func delayedByWarmups(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, at time.Duration) string {
-	partitions := 0
-	for _, t := range g.Topics {
-		partitions += spec.Topics[t].Partitions
-	}
+	partitions := tasksOf(spec, g)
 	// Moving every task takes this many rounds of at least one probing interval and one restore.
 	c := &g.Config.Streams
 	rounds := float64(share(partitions, c.MaxWarmups))
@@ -55,6 +52,14 @@ func delayedByWarmups(set *result.Set, spec *scenarios.Spec, g *scenarios.Group,
 	return ""
 }
 
+// tasksOf is the number of tasks of a Kafka Streams group: one for each partition that it reads.
+func tasksOf(spec *scenarios.Spec, g *scenarios.Group) (n int) {
+	for _, t := range g.Topics {
+		n += spec.Topics[t].Partitions
+	}
+	return n
+}
+
 // generatedAt is the rate of all producers at a time, in records per second.
 func generatedAt(set *result.Set, at time.Duration) float64 {
 	line, found := set.SeriesNamed("records.generated")
@@ -70,7 +75,8 @@ func fasterWarmups(s *scene) []Cure {
 		return nil
 	}
 	const shortest = time.Minute // the lowest probing.rebalance.interval.ms that Kafka accepts
-	c, most := &s.group.Config.Streams, s.group.MostMembers()
+	// Half of the tasks at a time rebalance any group in two rounds.
+	c, most := &s.group.Config.Streams, share(tasksOf(s.spec, s.group), 2)
 	if c.MaxWarmups >= most && c.ProbingInterval <= shortest {
 		return nil
 	}

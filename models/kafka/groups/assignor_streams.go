@@ -205,15 +205,10 @@ func (p *placer) deferStandby(task, intended int) {
 // until the present one has revoked it and the group rebalances again (StreamsPartitionAssignor.java).
 func (s *StreamsGroup) Plan(roster *Roster, tasks []Placement, cooperative bool) *Plan {
 	plan := Plan{Members: make([]MemberKey, len(roster.Members)), Owners: slices.Repeat([]Owner{NoOwner}, len(tasks))}
-	present := slices.Clone(plan.Owners)
 	for i, m := range roster.Members {
 		plan.Members[i] = m.Key
-		for _, t := range m.Owned {
-			if other := present[t]; other == NoOwner || roster.Members[other].Generation < m.Generation {
-				present[t] = Owner(i)
-			}
-		}
 	}
+	present := presentOwners(roster, len(tasks))
 	active := make([][]int, len(s.Instances))
 	for t := range tasks {
 		active[tasks[t].Active] = append(active[tasks[t].Active], t)
@@ -224,7 +219,7 @@ func (s *StreamsGroup) Plan(roster *Roster, tasks []Placement, cooperative bool)
 		var rest []int
 		for _, t := range active[i] {
 			owner := present[t]
-			if !slices.Contains(threads, owner) || counts[owner] > quota || counts[owner] == quota && extra == 0 {
+			if !slices.Contains(threads, owner) || counts[owner] >= quota+min(extra, 1) {
 				rest = append(rest, t)
 				continue
 			}
@@ -242,4 +237,17 @@ func (s *StreamsGroup) Plan(roster *Roster, tasks []Placement, cooperative bool)
 		}
 	}
 	return plan.sorted()
+}
+
+// presentOwners returns the member that claims each task. Of several claims the newest counts.
+func presentOwners(roster *Roster, tasks int) []Owner {
+	owners := slices.Repeat([]Owner{NoOwner}, tasks)
+	for i, m := range roster.Members {
+		for _, t := range m.Owned {
+			if other := owners[t]; other == NoOwner || roster.Members[other].Generation < m.Generation {
+				owners[t] = Owner(i)
+			}
+		}
+	}
+	return owners
 }
