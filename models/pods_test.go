@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -69,6 +70,20 @@ func TestPodsInBothModels(t *testing.T) {
 					}
 				}
 			})
+		}
+	}
+}
+
+func TestReportCountsPodsAndConsumers(t *testing.T) {
+	effort.Slow(t)
+	_, scaled := runRegression(t, "listener-concurrency", "replications=1")
+	for want, set := range map[string]*result.Set{"8 pods (24 consumers)": scaled, "2 pods (6 consumers)": simulatePods(t, "flow")} {
+		var out strings.Builder
+		if err := render.Terminal(&out, set, render.TerminalOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+			t.Errorf("the report does not contain %q:\n%s", want, out.String())
 		}
 	}
 }

@@ -345,7 +345,11 @@ func costInWords(set *result.Set) []statement {
 	if used == 0 || set.Plane == "batch" {
 		return nil
 	}
-	words := fmt.Sprintf("%s hours of consumers", result.Number(used/3600))
+	unit := "consumers"
+	if slices.ContainsFunc(set.Decisions, func(d result.Decision) bool { return d.Concurrency > 1 }) {
+		unit = "consumer pods"
+	}
+	words := fmt.Sprintf("%s hours of %s", result.Number(used/3600), unit)
 	if nodes := meanOf(set, "nodes.time"); nodes > 0 {
 		words += fmt.Sprintf(" on %s hours of nodes", result.Number(nodes/3600))
 	}

@@ -2,6 +2,7 @@ package result
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -18,7 +19,7 @@ type About struct {
 	Begins      string        // what the clock shows when the run begins, as table.Moment writes it; "" if no trace says so
 	RecordSize  float64       // the mean of records after compression, in bytes; 0 where producers differ
 	Compression string        // the compression ratios that were applied, as a sentence; "" if nothing is compressed
-	Settings    string        // how many of Kafka's settings are from where; "" if no other file has any
+	Settings    string        // how many of Kafka's settings are from where; "" if no other file has any. Fixed pod counts follow
 	Faults      []Fault       // in the scenario's order
 	Random      []string      // faults that come at random, in words: "broker crash: each broker, at random"
 	Doubts      []string      // those warnings that say that the answer may be to another question: to other files, or to larger machines
@@ -51,6 +52,7 @@ func AboutSpec(spec *scenarios.Spec) About {
 			a.Settings = words
 		}
 	}
+	a.Settings = withPods(a.Settings, spec)
 	for _, o := range spec.Overrides {
 		a.Overrides = append(a.Overrides, o.String())
 	}
@@ -67,6 +69,22 @@ func AboutSpec(spec *scenarios.Spec) About {
 		a.Faults = append(a.Faults, Fault{At: f.At, Until: until, Words: spec.FaultWords(f)})
 	}
 	return a
+}
+
+// withPods appends the sizes of the first few groups that run several consumers in each of a fixed
+// number of pods. The size of any other group is part of its autoscaler's decisions.
+func withPods(settings string, spec *scenarios.Spec) string {
+	const most = 3
+	var sizes []string
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; g.Concurrency > 1 && g.Autoscaler == nil && len(sizes) < most {
+			sizes = append(sizes, g.Name+" runs "+g.Size(g.Pods()))
+		}
+	}
+	if len(sizes) == 0 {
+		return settings
+	}
+	return strings.TrimPrefix(settings+"; "+strings.Join(sizes, ", ")+"; consumer time counts pods", "; ")
 }
 
 // recordSize is the mean size of records as brokers receive them, if all producers have the same.
