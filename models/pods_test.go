@@ -180,6 +180,7 @@ func TestCauseOfLagAfterRescaling(t *testing.T) {
 		// Two instances process 4,000 records/s, and three 6,000.
 		"slow warm-ups": {"streams-scale-out", []string{"producers.crm.rate={shape: steps, steps: [{at: 0 s, rate: 500/s}, {at: 1 h, rate: 5000/s}]}"}, "only after it has warmed up"},
 		"a restore":     {"streams-scale-out", []string{"consumers.view.protocol=consumer"}, "to restore the state"},
+		"too few pods":  {"listener-concurrency", []string{"consumers.g.autoscaler.maxReplicaCount=4"}, "maximum of 4 pods (12 consumers)"},
 		"a scale-in":    {"listener-concurrency", nil, "scaled it down to"},
 	} {
 		t.Run(name, func(t *testing.T) {

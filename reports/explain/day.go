@@ -156,7 +156,7 @@ func tooSlow(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, members 
 			tolerance = a.Behavior.Up.Tolerance
 		}
 		return fmt.Sprintf("KEDA kept %s at %s for %s: the HPA's tolerance of %s leaves out the last ones", g.Name, size, many(partitions, "partition"), result.Percent(tolerance))
-	case a != nil && members >= float64(g.MostMembers()) && g.MostMembers() < partitions:
+	case a != nil && g.MostMembers() < partitions && (members >= float64(g.MostMembers()) || tooSmallAtMaximum(set, g, since, at)):
 		return fmt.Sprintf("the autoscaler of %s was at its maximum of %s", g.Name, g.Size(a.Max))
 	case a != nil && members < float64(partitions):
 		return fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler added others too late", g.Name, size, span(since))
@@ -172,6 +172,18 @@ func tooSlow(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, members 
 		return fmt.Sprintf("1 member of %s processes at most %s records/s", g.Name, result.Number(recordsEach(g)))
 	}
 	return fmt.Sprintf("%s process at most %s records/s", words, result.Number(members*recordsEach(g)))
+}
+
+// tooSmallAtMaximum reports whether a group had reached its maximum size halfway between two times, and
+// still could not process all that was produced.
+func tooSmallAtMaximum(set *result.Set, g *scenarios.Group, from, to time.Duration) bool {
+	halfway, pods := (from+to)/2, g.Pods()
+	for i := range set.Decisions {
+		if d := &set.Decisions[i]; d.Group == g.Name && d.At+g.Startup <= halfway {
+			pods = d.To
+		}
+	}
+	return pods >= g.MostPods() && float64(g.MostMembers())*recordsEach(g) < generatedAt(set, halfway)
 }
 
 // scaledDown is the last decision that shrank a group in the step of the time series that ends at a
