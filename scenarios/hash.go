@@ -20,27 +20,7 @@ func (s *Spec) hash() string {
 	for i := range canonical.Faults {
 		canonical.Faults[i].Line = 0
 	}
-	sized := s.DisksHaveSize()                    // the delay of file deletion changes a run only if a disk can fill up
-	canonical.Clusters = slices.Clone(s.Clusters) // settings as written: Config says what they mean
-	for i := range canonical.Clusters {
-		canonical.Clusters[i].Settings = nil
-		if !sized {
-			canonical.Clusters[i].Config.ReplicaDeleteDelay = DefaultFileDeleteDelay
-		}
-		hideLater(&canonical.Clusters[i].Config, defaultBrokerConfig())
-		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].spreadControllers()) {
-			canonical.Clusters[i].ControllerRacks = nil // the same whether the file says so or not
-		}
-	}
-	canonical.Topics = slices.Clone(s.Topics)
-	usual := defaultTopicConfig()
-	for i := range canonical.Topics {
-		canonical.Topics[i].Settings = nil
-		if !sized {
-			canonical.Topics[i].Config.FileDeleteDelay = DefaultFileDeleteDelay
-		}
-		hideLater(&canonical.Topics[i].Config, usual)
-	}
+	canonical.Clusters, canonical.Topics = s.canonicalStorage()
 	canonical.Producers = slices.Clone(s.Producers)
 	for i := range canonical.Producers {
 		canonical.Producers[i].Settings, canonical.Producers[i].Options = nil, nil
@@ -74,6 +54,32 @@ func (s *Spec) hash() string {
 	}
 	sum := sha256.Sum256(append([]byte("kafkasim spec 1\n"), text...))
 	return hex.EncodeToString(sum[:])
+}
+
+// canonicalStorage returns copies of the clusters and topics in the form that is hashed.
+func (s *Spec) canonicalStorage() (clusters []Cluster, topics []Topic) {
+	sized := s.DisksHaveSize()          // the delay of file deletion changes a run only if a disk can fill up
+	clusters = slices.Clone(s.Clusters) // settings as written: Config says what they mean
+	for i := range clusters {
+		clusters[i].Settings = nil
+		if !sized {
+			clusters[i].Config.ReplicaDeleteDelay = DefaultFileDeleteDelay
+		}
+		hideLater(&clusters[i].Config, defaultBrokerConfig())
+		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].spreadControllers()) {
+			clusters[i].ControllerRacks = nil // the same whether the file says so or not
+		}
+	}
+	topics = slices.Clone(s.Topics)
+	usual := defaultTopicConfig()
+	for i := range topics {
+		topics[i].Settings = nil
+		if !sized {
+			topics[i].Config.FileDeleteDelay = DefaultFileDeleteDelay
+		}
+		hideLater(&topics[i].Config, usual)
+	}
+	return clusters, topics
 }
 
 // ownWriter is what a file says of the producer with which a group forwards, nil if it is the usual one.

@@ -207,7 +207,7 @@ func (w *breakage) checkDisks(now sim.Time) {
 			continue
 		}
 		for _, r := range w.hosts[b] {
-			used += w.diskUsage(now, &w.replicas[r])
+			used += w.replicas[r].log.diskUsage(now, int64(w.processes[b].inc))
 		}
 		if w.faults.work.Use(sinceStart(now), float64(used)/float64(size)) {
 			w.crashServer(now, nodeID(b), false)

@@ -22,29 +22,25 @@ type pendingDeletion struct {
 	inc   int64 // the broker's incarnation: a restart removes leftover files (LogLoader)
 }
 
-// deleteObsolete schedules the removal of the segments below a replica's log start offset.
-func (w *logs) deleteObsolete(now sim.Time, rep *replica) {
-	topic := w.plan.partitions[rep.partition].topic
-	w.deleteLater(now, rep, rep.log.files.obsolete, w.topicConfig[topic].FileDeleteDelay)
-	rep.log.files.obsolete = 0
-}
-
-// deleteLater keeps bytes on a replica's disk until the delay has passed. Only disks with a size need the record.
-func (w *logs) deleteLater(now sim.Time, rep *replica, bytes int64, delay time.Duration) {
-	if w.plan.disks && bytes > 0 {
-		files := &rep.log.files
-		files.pending = append(files.pending, pendingDeletion{bytes, now, delay, int64(w.processes[rep.broker].inc)})
+// deleteObsolete schedules the removal of the obsolete bytes. inc is the broker's current incarnation.
+func (f *deletedFiles) deleteObsolete(now sim.Time, delay time.Duration, inc int64) {
+	if f.obsolete > 0 {
+		f.removeDue(now, inc)
+		f.pending = append(f.pending, pendingDeletion{f.obsolete, now, delay, inc})
+		f.obsolete = 0
 	}
 }
 
-// diskUsage returns the bytes that a replica occupies, including deleted files that have not been removed yet.
-func (w *logs) diskUsage(now sim.Time, rep *replica) int64 {
-	files := &rep.log.files
-	files.pending = slices.DeleteFunc(files.pending, func(d pendingDeletion) bool {
-		return now.Sub(d.since) >= d.delay || d.inc != int64(w.processes[rep.broker].inc)
-	})
-	used := rep.log.bytes + files.obsolete
-	for _, d := range files.pending {
+// removeDue forgets the files whose delay has passed, and those of an earlier incarnation.
+func (f *deletedFiles) removeDue(now sim.Time, inc int64) {
+	f.pending = slices.DeleteFunc(f.pending, func(d pendingDeletion) bool { return now.Sub(d.since) >= d.delay || d.inc != inc })
+}
+
+// diskUsage returns the bytes that the log occupies, including deleted files that have not been removed yet.
+func (l *replicaLog) diskUsage(now sim.Time, inc int64) int64 {
+	l.files.removeDue(now, inc)
+	used := l.bytes + l.files.obsolete
+	for _, d := range l.files.pending {
 		used += d.bytes
 	}
 	return used

@@ -310,7 +310,8 @@ func (w *logs) dropReplica(now sim.Time, r replicaID, s *kafka.PartitionState) {
 		w.becomeFollower(now, r, s)
 		w.removeFromFetcher(now, r)
 	}
-	w.deleteLater(now, rep, rep.log.bytes+rep.log.files.obsolete, w.plan.cluster.Config.ReplicaDeleteDelay)
+	rep.log.files.obsolete += rep.log.bytes
+	rep.log.files.deleteObsolete(now, w.plan.cluster.Config.ReplicaDeleteDelay, int64(w.processes[rep.broker].inc))
 	rep.log.reset(0, 0)
 	rep.role, rep.epoch, rep.hw, rep.checkpoint = roleNone, s.LeaderEpoch, 0, 0
 }
@@ -339,7 +340,8 @@ func (w *logs) outOfRange(r replicaID, leaderStart, leaderEnd kafka.Offset, posi
 		w.truncate(r, leaderEnd, position)
 	case leaderStart > rep.log.end:
 		rep.log.files.obsolete += rep.log.bytes
-		w.deleteObsolete(w.engine.Now(), rep) // LocalLog.truncateFullyAndStartAt
+		delay := w.topicConfig[w.plan.partitions[rep.partition].topic].FileDeleteDelay // LocalLog.truncateFullyAndStartAt
+		rep.log.files.deleteObsolete(w.engine.Now(), delay, int64(w.processes[rep.broker].inc))
 		rep.log.reset(leaderStart, position)
 		rep.hw = leaderStart
 	}

@@ -35,7 +35,7 @@ func (w *logs) onRetention(now sim.Time, b nodeID) {
 		topic := w.plan.partitions[rep.partition].topic
 		if !w.plan.topics[topic].internal {
 			w.retain(now, rep, &w.topicConfig[topic])
-			w.deleteObsolete(now, rep)
+			rep.log.files.deleteObsolete(now, w.topicConfig[topic].FileDeleteDelay, int64(w.processes[b].inc))
 		}
 	}
 	w.scheduleRetention(now, b)

@@ -63,7 +63,7 @@ func (d *day) onDisk(at sim.Time) []float64 {
 			}
 			byDelay[delay] = bytes
 		}
-		first := int(d.cluster.first[t])
+		first := d.cluster.first[t]
 		copy(all[first:first+d.spec.Topics[t].Partitions], byDelay[delay][first:])
 	}
 	return all
@@ -86,9 +86,7 @@ func (d *day) fillDisks() (full []breakage) {
 			}
 		}
 		dies := breakage{at: to, kind: scenarios.BrokerCrash, away: scenarios.Forever, fault: &scenarios.Fault{Topic: -1}}
-		for _, s := range d.cluster.shifts[len(moved):d.cluster.shifted] {
-			moved = append(moved, logs[s.partition])
-		}
+		moved = d.cluster.appendMovedSizes(moved, logs)
 		undeleted := d.undeletedReplicas(to, moved)
 		for i, used := range d.used(to, logs) {
 			used += undeleted[i]
@@ -129,6 +127,14 @@ func (d *day) used(at sim.Time, logs []float64) []float64 {
 		}
 	}
 	return used
+}
+
+// appendMovedSizes appends the partition's size for each reassignment that has finished since the last call.
+func (c *cluster) appendMovedSizes(sizes, logs []float64) []float64 {
+	for _, s := range c.shifts[len(sizes):c.shifted] {
+		sizes = append(sizes, logs[s.partition])
+	}
+	return sizes
 }
 
 // undeletedReplicas returns the bytes that each broker holds in replicas that were reassigned away less than
