@@ -382,14 +382,15 @@ func (c *demand) register() {
 // spend lets the brokers carry the catch-up traffic of a step beside their regular load.
 func (h *haulage) spend(step span) {
 	seconds := step.to.Sub(step.from).Seconds()
-	read := make([]float64, len(h.carrier))
+	read, unused := make([]float64, len(h.carrier)), make([]float64, len(h.carrier))
 	for i := range h.demands {
 		c := &h.demands[i]
 		from, to := &h.carrier[c.source], &h.carrier[c.broker]
 		if c.cold {
 			read[c.source] += c.gets
 		}
-		beyond := c.gets
+		beyond := min(c.gets, h.load.inflow[c.partition]+c.lacks/seconds) // it may catch up before the step ends
+		unused[c.broker] += c.gets - beyond
 		if slices.Contains(h.placed[c.partition], c.broker) { // watches count the new records of assigned replicas
 			beyond -= h.load.inflow[c.partition]
 		}
@@ -400,7 +401,8 @@ func (h *haulage) spend(step span) {
 		c := &h.carrier[b]
 		all := traffic{in: c.inbound.rate, out: c.outbound.rate, written: c.inbound.rate, read: read[b]}
 		if c.inbound.rate > 0 { // the page cache takes what the disk cannot
-			buffered := max(0, c.inbound.rate-max(0, c.disk))
+			all.in, all.written = all.in-unused[b], all.written-unused[b]
+			buffered := max(0, all.in-max(0, c.disk))
 			c.dirty, c.moved.written, all.written = c.dirty+buffered*seconds, c.moved.written-buffered*seconds, all.written-buffered
 		} else {
 			c.dirty = 0
@@ -439,6 +441,7 @@ func (h *haulage) reportTraffic() {
 		}
 	}
 	if h.busy = (span{}); len(s.brokers) > 0 {
+		s.overWholeSeconds()
 		h.surges = append(h.surges, s)
 	}
 }

@@ -202,6 +202,20 @@ type surge struct {
 	fills   bool      // it takes what is free, on average
 }
 
+// overWholeSeconds spreads a surge that is shorter than a second over the whole seconds that it touches. Broker
+// traffic is reported per second, so a copy of a few milliseconds must not count as a second at its rate.
+func (s *surge) overWholeSeconds() {
+	lasts := s.to.Sub(s.from)
+	if lasts <= 0 || lasts >= time.Second {
+		return
+	}
+	s.span = span{sim.Time(s.from.Sub(0).Truncate(time.Second)), sim.Time((s.to.Sub(0) + time.Second - 1).Truncate(time.Second))}
+	share := lasts.Seconds() / s.to.Sub(s.from).Seconds()
+	for i := range s.by {
+		s.by[i] = *s.by[i].times(share)
+	}
+}
+
 // on returns the traffic of the surge's i-th broker.
 func (s *surge) on(i int) *traffic {
 	if s.by != nil {
