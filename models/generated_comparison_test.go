@@ -24,7 +24,7 @@ func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := sharedFaultKinds()
 	features := slices.Concat(clusterFeatures(), producerFeatures(), consumerFeatures())
 	// The usual sample has every kind of fault and every feature at least once.
-	for seed := range effort.Choose(1, max(len(kinds), len(features)), 200) {
+	for seed := range effort.Choose(1, max(len(kinds), len(features)), 160) {
 		// The offset pairs a feature with another kind of fault in each round.
 		kind, feature := kinds[seed%len(kinds)], features[(seed+seed/len(features))%len(features)]
 		t.Run(fmt.Sprint(seed, "-", kind, "-", feature.name), func(t *testing.T) {

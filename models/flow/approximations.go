@@ -43,7 +43,7 @@ type conditions struct {
 	keyless, acksNone, transactions, bursts bool // of any producer
 	producerQuota, consumerQuota            bool
 
-	rebalances, slowsDown, fastConsumers, longPolls bool // of any group
+	rebalances, slowsDown, fastConsumers, longPolls, overloaded, commitsEachPoll bool // of any group
 }
 
 const (
@@ -73,6 +73,8 @@ func (p *plan) conditions() conditions {
 		c.rebalances = c.rebalances || g.Autoscaler != nil
 		c.fastConsumers = c.fastConsumers || record <= fastRecord
 		c.longPolls = c.longPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPoll.Seconds()
+		c.overloaded = c.overloaded || p.peakRate(g)*record.Seconds() > float64(g.MostMembers())
+		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenarios.CommitAfterProcessing
 		c.consumerQuota = c.consumerQuota || p.nearsQuota(p.allowances[i])
 	}
 	return c
@@ -94,6 +96,16 @@ func (c *conditions) noteFault(spec *scenarios.Spec, f *scenarios.Fault) {
 		c.brokerStalls = c.brokerStalls || t.ReplicationFactor == t.EffectiveMinISR()
 		c.lastReplicaLost = c.lastReplicaLost || t.ReplicationFactor == 1 && f.Kind.Traits().Destroys
 	}
+}
+
+// peakRate is an upper bound on the records per second that a group receives.
+func (p *plan) peakRate(g *scenarios.Group) (rate float64) {
+	for _, topic := range g.Topics {
+		for _, i := range p.byTopic[topic] {
+			rate += p.streams[i].highest(0, p.streams[i].curve.End())
+		}
+	}
+	return rate
 }
 
 // nearsQuota reports whether a client's peak rate is more than half of what one of its quotas allows.
@@ -126,6 +138,10 @@ func (c *conditions) brokerApproximations() []approximation {
 		{
 			applies: c.reassigns, metrics: []string{"network.out"},
 			reason: "After a reassignment, the preferred leader takes over at once instead of at the controller's next check.",
+		},
+		{
+			applies: c.reassigns, bias: result.TooHigh, metrics: []string{"broker.utilization.peak"},
+			reason: "A small replica counts as written to disk when it is copied, although the page cache spreads the writes.",
 		},
 		{
 			applies: c.throttles, bias: result.TooLow,
@@ -194,6 +210,22 @@ func (c *conditions) consumerApproximations() []approximation {
 		{
 			applies: c.longPolls, metrics: []string{"lag.drain"},
 			reason: "A full poll takes a second or more, so lag falls in steps and the time of its peak is uncertain.",
+		},
+		{
+			applies: c.fastConsumers && c.brokerStalls, bias: result.TooHigh, metrics: []string{"lag.time"}, statistics: []string{"max"},
+			reason: "Fast consumers can clear a backlog between two samples of their lag. The model always counts the backlog's age.",
+		},
+		{
+			applies: c.longPolls && c.rebalances, metrics: []string{"rebalance.pause"},
+			reason: "A reassigned partition waits behind long polls of other partitions, in an order that the model draws at random.",
+		},
+		{
+			applies: c.overloaded, metrics: []string{"delivery.latency", "lag.time"}, statistics: []string{"p99", "max"},
+			reason: "At its peak, a group receives more than it can process. The age of the oldest record then depends on the order of fetches.",
+		},
+		{
+			applies: c.commitsEachPoll, bias: result.TooLow, metrics: []string{"network.in", "network.out", "disk.write"},
+			reason: "A group commits its offsets for every poll, and the traffic of commits is not counted.",
 		},
 		{
 			applies: c.slowsDown, bias: result.TooLow, metrics: []string{"delivery.latency"}, statistics: []string{"p99", "max"},
