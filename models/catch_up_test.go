@@ -115,6 +115,26 @@ func TestLogRecoveryInTheFlowModel(t *testing.T) {
 	}
 }
 
+// TestYearsWaitForLongRecoveries has crashes whose log recovery takes longer than the two hours that follow an
+// incident at first. Each of 100 partitions has half a segment of 1 GiB on average, which two threads check at 4 MB/s.
+// 20 % are allowed for 40 runs of 12 crashes each (4 standard errors), and for catching up.
+func TestYearsWaitForLongRecoveries(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	spec := parsed(t, "year", []byte(`scenario: year
+duration: 8760 h
+replications: 40
+cluster: {brokers: 3, hardware: {profile: m7g.xlarge, recovery_rate: 2 MB/s}}
+topics: [{name: events, partitions: 100, replication_factor: 3}]
+producers: [{name: app, topic: events, rate: 1 MB/s, record_size: 1 KB}]
+faults: [{process: exponential, mtbf: 2190 h, each: broker, kind: broker_crash, duration: 1 min}]
+`))
+	const want = 12 * 100 * (100 * (1 << 29) / 4e6)
+	if got := stat.Mean(valuesOf(t, simulateOn(t, spec, "years", new(models.Stock)), "under_replicated.time"), nil); !(math.Abs(got/want-1) < 0.2) {
+		t.Errorf("under_replicated.time is %.3g s a year, want %.3g s", got, want)
+	}
+}
+
 // TestCatchUpAgreesWithTheBatchModel allows 15 % for under-replication, because the flow model gives
 // all partitions even shares of a fetch, and a factor of 2 for the p99 of a queue that is overloaded.
 func TestCatchUpAgreesWithTheBatchModel(t *testing.T) {

@@ -98,6 +98,11 @@ func (h *haulage) measureLoad() {
 			h.carrier[h.jobs[i].returns.brokers[k]].returning = true
 		}
 	}
+	h.accountAll()
+}
+
+// accountAll finds the partitions and the regular traffic of each broker.
+func (h *haulage) accountAll() {
 	for p, replicas := range h.placed {
 		if h.cluster.clusterOf(replicas[0]) != h.which {
 			continue
@@ -106,7 +111,7 @@ func (h *haulage) measureLoad() {
 			h.carrier[b].hosts = append(h.carrier[b].hosts, int32(p))
 		}
 		if _, inSync := h.leaderOf(int32(p)); inSync < len(replicas) && !h.acceptsWrites(int32(p), inSync) {
-			l.inflow[p] = 0
+			h.load.inflow[p] = 0
 		}
 		h.account(int32(p), 1)
 	}
@@ -338,22 +343,12 @@ func divide(demands []demand) {
 			demands[i].register()
 		}
 		for i := range demands {
-			c := &demands[i]
-			for _, b := range c.uses {
-				if b != nil && c.more > 0 {
-					c.more = min(c.more, b.left/float64(b.users))
-				}
-			}
+			demands[i].findShare()
 		}
 		served := false
 		for i := range demands {
-			c := &demands[i]
-			c.gets, served = c.gets+c.more, served || c.more > 0
-			for _, b := range c.uses {
-				if b != nil {
-					b.left, b.users = b.left-c.more, 0
-				}
-			}
+			demands[i].take()
+			served = served || demands[i].more > 0
 		}
 		if !served {
 			return
@@ -375,6 +370,25 @@ func (c *demand) register() {
 	for _, b := range c.uses {
 		if b != nil {
 			b.users++
+		}
+	}
+}
+
+// findShare limits what a registered demand gets in this round to an even share of its scarcest resource.
+func (c *demand) findShare() {
+	for _, b := range c.uses {
+		if b != nil && c.more > 0 {
+			c.more = min(c.more, b.left/float64(b.users))
+		}
+	}
+}
+
+// take subtracts the demand's share from its resources.
+func (c *demand) take() {
+	c.gets += c.more
+	for _, b := range c.uses {
+		if b != nil {
+			b.left, b.users = b.left-c.more, 0
 		}
 	}
 }

@@ -74,9 +74,7 @@ func (d *day) breakages(full []breakage, draws *rng.Stream) (all []breakage, war
 			continue
 		}
 		if f.Kind == scenarios.RollingRestart {
-			for _, b := range oneByOne(c, f, brokers) {
-				all = d.withRecovery(all, b)
-			}
+			all = d.oneByOne(all, f, brokers)
 			continue
 		}
 		brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) })
@@ -168,16 +166,15 @@ func hitsBrokers(kind scenarios.FaultKind) bool {
 // unfenced after its start: one broker.heartbeat.interval.ms each (kafka.md I).
 const stopAndStart = 2 * time.Second
 
-// oneByOne is a rolling restart: a broker is stopped when the one before has been back for
+// oneByOne appends a rolling restart: a broker is stopped when the one before has been back for
 // a while.
-func oneByOne(c *cluster, f *scenarios.Fault, brokers []kafka.BrokerID) []breakage {
-	var all []breakage
-	at := sim.Time(f.At)
+func (d *day) oneByOne(all []breakage, f *scenarios.Fault, brokers []kafka.BrokerID) []breakage {
+	c, at := &d.cluster, sim.Time(f.At)
 	for _, b := range brokers {
 		// The duration counts from the end of the process, which takes a fifth of a start to exit (batch.exitLaw).
 		start := c.nodes[b-1].Hardware.CleanLoad.Median
 		away := stopAndStart + start/5 + f.Duration
-		all = append(all, breakage{at: at, kind: scenarios.BrokerStop, away: away, brokers: []kafka.BrokerID{b}, fault: f})
+		all = d.withRecovery(all, breakage{at: at, kind: scenarios.BrokerStop, away: away, brokers: []kafka.BrokerID{b}, fault: f})
 		at = at.Add(away + start + stopAndStart + f.Pause)
 	}
 	return all

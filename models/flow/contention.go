@@ -156,8 +156,12 @@ func (d *day) contendedWrites(producer int) (records float64, err error) {
 				n += all[i].byStream[k]
 			}
 		}
-		d.writers[producer].latency.Blend(all[i].Produce[d.place(producer)], 1, n)
-		records += n
+		latency := all[i].Produce[d.place(producer)]
+		d.writers[producer].latency.Blend(latency, 1, n)
+		if records += n; n >= 1 && all[i].time > float64(copyStep) && latency.Max() > int64(price.SaturatedLatency) {
+			d.warnings = append(d.warnings, "producer "+d.spec.Producers[producer].Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
+				"and records may expire; throttle the replication, or simulate some minutes with --plane batch")
+		}
 	}
 	return records, err
 }

@@ -141,13 +141,7 @@ func (d *day) meet(x *incident) error {
 			if err != nil {
 				return err
 			}
-			hit := 0
-			for i := range x.breakages {
-				if x.firstOn(i) == i {
-					hit += len(x.breakages[i].brokers)
-				}
-			}
-			d.fencings += float64(fencings) * float64(hit) / float64(max(1, brokers))
+			d.fencings += float64(fencings) * float64(x.brokerCount()) / float64(max(1, brokers))
 			told = true
 		}
 		for i := range outcomes {

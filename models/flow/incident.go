@@ -186,6 +186,16 @@ func (x *incident) firstOn(i int) int {
 	return slices.IndexFunc(x.breakages, func(b breakage) bool { return slices.Equal(b.brokers, x.breakages[i].brokers) })
 }
 
+// brokerCount is how many brokers the incident hits. Those that break again count once.
+func (x *incident) brokerCount() (n int) {
+	for i := range x.breakages {
+		if x.firstOn(i) == i {
+			n += len(x.breakages[i].brokers)
+		}
+	}
+	return n
+}
+
 // extend merges a second fault of a broker into the first if the broker has not rejoined the ISR by
 // then, and reports whether it did.
 func extend(first, second *scenarios.Fault) bool {

@@ -150,6 +150,12 @@ func (h *haulage) run() {
 			h.reportTraffic()
 		}
 	}
+	h.recordUnfinished()
+	h.reportTraffic()
+}
+
+// recordUnfinished records the jobs that are still running when the load ends.
+func (h *haulage) recordUnfinished() {
 	for i := range h.jobs {
 		j := &h.jobs[i]
 		for _, t := range j.transits {
@@ -161,7 +167,6 @@ func (h *haulage) run() {
 			h.recordCatchUp(j)
 		}
 	}
-	h.reportTraffic()
 }
 
 // idleUntil skips a time without any job, in which the disks write their dirty pages.

@@ -16,6 +16,9 @@ const (
 	copyingTime       = 12 * time.Second // a throttle's bursts come again after 11
 )
 
+// SaturatedLatency is the produce latency above which a sample of Copying is too short to show where the queue stops growing.
+const SaturatedLatency = copyingTime * 2 / 3
+
 // A Copy is how fast a broker copies, with how many others.
 type Copy struct {
 	Rate       unit.ByteRate
