@@ -349,8 +349,13 @@ func deliveryIsWithinCapacity(g generatedRun, spec *scenarios.Spec) (found []vio
 	if most > inHand {
 		found = append(found, newViolation(name, "the time series shows %.0f records more than %.0f records/s allow", most, perSecond))
 	}
-	// The series can end up to one step before the run does.
-	if math.Abs(sum-total) > perSecond*step+inHand+0.01*total {
+	// The series can end up to one step before the run does. In the flow model it also includes acknowledged
+	// records that were lost, because consumers still receive them (docs/days.md).
+	slack, lost := perSecond*step+inHand+0.01*total, 0.0
+	if g.model == "flow" {
+		lost = valueOf(set, "records.lost.acked")
+	}
+	if sum < total-slack || sum > total+lost+slack {
 		found = append(found, newViolation(name, "the time series adds up to %.0f records, and the total is %.0f", sum, total))
 	}
 	return found, nil
