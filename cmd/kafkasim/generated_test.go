@@ -136,14 +136,15 @@ func (s *search) checkRejected(t *testing.T, scenario generate.Scenario) {
 func (s *search) checkAnswered(t *testing.T, scenario generate.Scenario, commands [][]string) {
 	t.Helper()
 	t.Parallel()
+	t.Log(scenario.Text)
 	for _, args := range commands {
 		output, err := tryCommand(t, s.catalog.Files, scenario.Text, args...)
 		if err == nil {
 			continue
 		}
-		text := scenario.Text
+		text := ""
 		if _, seen := s.shrunk.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errLimit) && effort.Choose(false, false, true) {
-			text = shrink.YAML(text, func(smaller string) bool {
+			text = "Shrunk:\n" + shrink.YAML(scenario.Text, func(smaller string) bool {
 				if s.catalog.Check(s.target, smaller) != nil {
 					return false
 				}

@@ -75,7 +75,7 @@ features:
   objectives:
     objectives: [records.lost.acked == 0, max(lag.time) < 1 min, p99(produce.latency) < 50 ms, max(under_replicated.time) < 1 h]
     expect: [records.generated >= 0]
-  precision: {precision: {metric: records.generated, relative_error: 50 %, max_time: 10 min}}
+  precision: {precision: {metric: broker.utilization, relative_error: 90 %, max_time: 1 min}}
   alerts:
     alerts: [rules.yaml]
     scrape: {interval: 30 s, jobs: {kafka: brokers}, labels: {env: prod}}
@@ -153,7 +153,7 @@ features:
     consumers: {readers: {cluster: main, forward: {topic: copy, cluster: other}}}
   state: {consumers: {readers: {state: {size: 5 GB, checkpoint: 1 min, restore: 50 MB/s}}}}
   nodes: {consumers: {readers: {nodes: &nodes {members: 2, start: 20 s, spare: 1, idle: 1 min, evict_after: 5 s, pool: apps, reserved: true}}}}
-  records that never succeed: {consumers: {readers: {processing: {failures: {share: 1 %, lasts: forever}}}}}
+  records that never succeed: {consumers: {readers: {processing: {failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], then: block}}}}}
 
   # Autoscalers; each kind is under enums.
   autoscaler from a manifest: {consumers: {readers: {autoscaler: {from: scaledobject.yaml}}}}
