@@ -184,6 +184,7 @@ func (s *resolver) fittingTarget(f *fileFault, rule faultRule, cluster int) Targ
 	switch {
 	case err != nil:
 		s.problem(at, "target: %s %v", shown(f.target.is), err)
+		return Target{} // its indexes refer to nothing
 	case !slices.Contains(rule.targets, target.Kind):
 		s.problem(at, "target: %s cannot hit %s; it hits one of %s", f.kind.is.one(), shown(f.target.is), listKinds(rule.targets))
 	case cluster >= 0 && target.Kind != TargetClients && target.Cluster != cluster:
