@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,9 +12,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
@@ -86,8 +87,11 @@ func newSearch(t *testing.T, name string) *search {
 	}}
 	if name == "plan" {
 		target = generate.Target{Model: "batch", Accepts: func(spec *scenarios.Spec) error {
-			_, err := models.ChoosePlane(spec, "auto")
-			if err == nil && len(spec.Producers) > 0 { // without producers, plan assumes a load
+			if problems := spec.Unrunnable(); len(problems) > 0 {
+				return errors.New(problems[0].Message)
+			}
+			var err error
+			if len(spec.Producers) > 0 { // without producers, plan assumes a load
 				err = new(plan.Demand).FillFrom(spec)
 			}
 			return cmp.Or(err, checkSameHardware(&spec.Clusters[0]))
@@ -167,6 +171,20 @@ func writeScenario(t *testing.T, files []scenarios.File, text string) (dir strin
 	return dir
 }
 
+const statusFile = "status.txt"
+
+// measuredMain is main, and leaves the process's peak memory in statusFile. The peak that a parent
+// gets from wait4 is of no use here, because it starts at the size of the parent.
+func measuredMain() {
+	code := run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	if status, err := os.ReadFile("/proc/self/status"); err == nil {
+		if err := os.WriteFile(statusFile, status, 0o600); err != nil {
+			panic(err)
+		}
+	}
+	os.Exit(code) //nolint:forbidigo // it is the main of a command
+}
+
 var (
 	errLimit    = errors.New("over the limit of 1 GB and 2 minutes of CPU time")
 	errRejected = errors.New("the scenario is rejected")
@@ -177,13 +195,18 @@ var (
 func tryCommand(t *testing.T, files []scenarios.File, text string, args ...string) (output string, err error) {
 	t.Helper()
 	// The limit on address space ends a runaway process before the machine has no memory left.
-	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim "$@"`, "sh"}, args...)...)
+	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
 	cmd.Env = append(os.Environ(), "GOGC=100") // Go's default; the Makefile raises it for the tests themselves
 	printed, _ := cmd.CombinedOutput()         // the exit code is checked below
 	output = string(printed)
 	state := cmd.ProcessState
-	peak := state.SysUsage().(*syscall.Rusage).Maxrss << 10 // Linux reports KiB
+	status, _ := os.ReadFile(filepath.Join(cmd.Dir, statusFile)) // missing after a crash, and without /proc
+	var peak int64
+	if _, rest, found := strings.Cut(string(status), "VmHWM:"); found {
+		peak, _ = strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
+		peak <<= 10 // from KiB
+	}
 	t.Logf("%s: exit code %d, %.2f s, %d MB", args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
 	misprint := regexp.MustCompile(`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`)
 	written, readErr := os.ReadFile(filepath.Join(cmd.Dir, "out.json"))

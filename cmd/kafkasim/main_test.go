@@ -12,7 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"kafkasim": docsMain, "kafkasim-fake": fakeMain})
+	testscript.Main(m, map[string]func(){"kafkasim": docsMain, "kafkasim-fake": fakeMain, "kafkasim-measured": measuredMain})
 }
 
 // TestScripts runs testdata/*.txtar, which read as a person at a shell.

@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/shrink"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 func newCatalog(t *testing.T) *Catalog {
@@ -75,6 +77,24 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 		if !seen[name] {
 			t.Errorf("%s is never generated; add it to features.yaml", name)
 		}
+	}
+}
+
+// Users forget keys and remove entries that others refer to. The parser must report that.
+func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	c := newCatalog(t)
+	for i := 0; i < len(c.features); i += effort.Choose(20, 20, 1) {
+		shrink.YAML(c.combine(targetFor("batch"), 0, []int{i}).Text, func(text string) bool { // tries each removal once
+			if err := bug.Catch(func() error {
+				scenarios.ParseFiles("generated.yaml", []byte(text), nil, scenarios.ReadFiles(c.Files))
+				return nil
+			}); err != nil {
+				t.Errorf("%s\n%v", text, err)
+			}
+			return false
+		})
 	}
 }
 
