@@ -36,27 +36,37 @@ func (c *Catalog) Pairwise(target Target) iter.Seq[Scenario] {
 				return
 			}
 		}
-		covered := map[[2]int]bool{}
+		covered := coverage{}
 		for seed, pair := range c.shuffledPairs(target.Model, usable) {
 			if covered[pair] {
 				continue
 			}
-			row, s := c.extend(target, uint64(seed), pair[:], usable, maxFeatures, func(row []int, candidate int) (gain int) {
-				for _, i := range row {
-					if !covered[pairOf(i, candidate)] {
-						gain++
-					}
-				}
-				return gain
-			})
-			for _, i := range row {
-				for _, j := range row {
-					covered[pairOf(i, j)] = true
-				}
-			}
+			row, s := c.extend(target, uint64(seed), pair[:], usable, maxFeatures, covered.gain)
+			covered.add(row)
 			if !yield(s) {
 				return
 			}
+		}
+	}
+}
+
+// A coverage is the set of pairs of features that earlier rows contain.
+type coverage map[[2]int]bool
+
+// gain returns how many new pairs a candidate would add to a row.
+func (c coverage) gain(row []int, candidate int) (pairs int) {
+	for _, i := range row {
+		if !c[pairOf(i, candidate)] {
+			pairs++
+		}
+	}
+	return pairs
+}
+
+func (c coverage) add(row []int) {
+	for _, i := range row {
+		for _, j := range row {
+			c[pairOf(i, j)] = true
 		}
 	}
 }
