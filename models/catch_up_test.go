@@ -174,3 +174,15 @@ faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 		}
 	}
 }
+
+// TestPartitionerAvoidsPartitionBelowMinISR expects that only the records of the first seconds expire: 200 a
+// second until the brokers are fenced after 9 s. The batch model loses about 1,600.
+func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	got := regressionMean(t, "buffer-drains-during-a-long-outage", "records.lost.expired",
+		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")
+	if got < 500 || got > 4000 {
+		t.Errorf("%.0f records expired, want 500 to 4,000", got)
+	}
+}

@@ -89,8 +89,13 @@ func (h *haulage) missedBy(j *job) (transits []transit) {
 	slices.Sort(hosted)
 	most := 0.0 // seconds that the backlog takes at the brokers' spare bandwidth
 	for _, p := range slices.Compact(hosted) {
+		if h.lostEverywhere(p, before) {
+			h.emptied[p] = h.now
+		}
 		lacks := h.logSize(p)
-		if !b.losesLogs() {
+		if h.emptied[p] > b.at { // only what was written since then is left to fetch
+			lacks = min(lacks, h.load.inflow[p]*h.now.Sub(h.emptied[p]).Seconds())
+		} else if !b.losesLogs() {
 			lacks = min(lacks, written[p]*h.writableShare(p, b, before))
 		}
 		t := transit{shift: shift{partition: p, to: h.placed[p]}}
@@ -114,6 +119,11 @@ func (h *haulage) missedBy(j *job) (transits []transit) {
 		return nil
 	}
 	return transits
+}
+
+// lostEverywhere reports whether all replicas of a partition are down and return with empty disks.
+func (h *haulage) lostEverywhere(p int32, outages []*breakage) bool {
+	return !slices.ContainsFunc(h.placed[p], func(x kafka.BrokerID) bool { return outages[x] == nil || !outages[x].losesLogs() })
 }
 
 // writableShare is the share of a breakage during which a partition had enough replicas to accept writes.

@@ -29,12 +29,23 @@ func (r *Runner) Count(ctx context.Context, number int) (Count, error) {
 	if err != nil {
 		return Count{}, err
 	}
-	c := Count{Sheet: d.sheet()}
+	return Count{Sheet: d.sheet(), Outages: d.outages()}, nil
+}
+
+// Outages returns the outages of a replication. It samples no incident and simulates no client, so it
+// is much faster than Count.
+func (p *Plane) Outages(ctx context.Context, number int) []Outage {
+	d := p.plan.newDay(ctx, nil, rng.Derive(p.plan.spec.Seed, uint64(number)))
+	d.findTargets()
+	return d.outages()
+}
+
+func (d *day) outages() (all []Outage) {
 	for i := range d.broken {
 		b := &d.broken[i]
-		c.Outages = append(c.Outages, Outage{Brokers: b.brokers, From: b.at, To: b.inSync()})
+		all = append(all, Outage{Brokers: b.brokers, From: b.at, To: b.inSync()})
 	}
-	return c, nil
+	return all
 }
 
 // Placement is where the partitions of a replication stand, those of one topic after those of the

@@ -147,6 +147,11 @@ func (d *day) meet(x *incident) error {
 		for i := range outcomes {
 			d.risk(x, &classes[i])
 			classes[i].early = x.early(&d.cluster, classes[i].partitions, first, end)
+		}
+		if err := d.resampleOffline(x, &ask, numbers, classes[:n], outcomes, draw); err != nil {
+			return err
+		}
+		for i := range outcomes {
 			d.suffer(at, &classes[i], &outcomes[i], d.elsewhere(classes[:n], outcomes, i), draw)
 		}
 		d.waitBehind(at, classes[:n], outcomes)
@@ -219,11 +224,7 @@ func (d *day) suffer(at sim.Time, class *hitClass, o *price.Outcome, elsewhere t
 	t.Expands += whole(o.Expands * n)
 	d.note(tally.LineLeaderless, at, o.Leaderless, len(class.partitions))
 	d.note(d.places.UnderMinISR(), at.Add(o.Shrunk), o.UnderMinISR, len(class.partitions))
-	around := sim.Never
-	if len(class.partitions) < d.spec.Topics[class.topic].Partitions && o.Leaderless > 0 {
-		session := d.spec.Clusters[d.spec.Topics[class.topic].Cluster].Config.SessionTimeout
-		around = at.Add(max(o.Writes.From+session+hears, min(o.Writes.To, ends.Sub(at))-o.Leaderless+session+hears, elsewhere))
-	}
+	around := d.detourOf(at, class, o, elsewhere)
 	for i, p := range class.partitions {
 		own := o
 		if class.early != nil && slowest != scenarios.Forever {
@@ -259,8 +260,8 @@ func whole(v float64) int64 { return int64(v + 0.5) }
 const hears = time.Second
 
 // wait notes that writes to a partition had no answer for a while, and says for how long a record
-// waited. From the time around on, clients that choose partitions themselves write to others.
-func (d *day) wait(p int32, gap span, around sim.Time) (longest time.Duration) {
+// waited. Clients that choose partitions themselves write to others from the time of the detour on.
+func (d *day) wait(p int32, gap span, others detour) (longest time.Duration) {
 	topic, number := d.cluster.topicOf(p)
 	for i := range d.streams {
 		s := &d.streams[i]
@@ -268,7 +269,7 @@ func (d *day) wait(p int32, gap span, around sim.Time) (longest time.Duration) {
 			continue
 		}
 		until, waited := gap.to, gap.to.Sub(gap.from)
-		if d.spec.Producers[s.producer].Keys.Count == 0 && around < gap.to {
+		if around := others.begins(&d.spec.Producers[s.producer]); around < gap.to {
 			until = around
 			if limit := s.config.DeliveryTimeout; limit != scenarios.Forever {
 				waited = min(waited, until.Sub(gap.from)+limit)

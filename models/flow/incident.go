@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -221,15 +222,56 @@ func (x *incident) early(c *cluster, partitions []int32, first, end int32) []tim
 		return nil
 	}
 	for _, p := range partitions {
-		var own, slowest sim.Time
-		for i := range x.breakages {
-			if b := &x.breakages[i]; b.hitsAnyOf(c.placed[p]) {
-				own, slowest = max(own, b.at.Add(b.lacksIn(p, p+1))), max(slowest, b.at.Add(b.lacksIn(first, end)))
-			}
-		}
-		early = append(early, slowest.Sub(own))
+		early = append(early, x.inSync(c.placed[p], first, end).Sub(x.inSync(c.placed[p], p, p+1)))
 	}
 	return early
+}
+
+// inSync is when some brokers have caught up in the partitions from first to end-1.
+func (x *incident) inSync(brokers []kafka.BrokerID, first, end int32) (at sim.Time) {
+	for i := range x.breakages {
+		if b := &x.breakages[i]; b.hitsAnyOf(brokers) {
+			at = max(at, b.at.Add(b.lacksIn(first, end)))
+		}
+	}
+	return at
+}
+
+// slowest returns the partition that is back in sync last.
+func (x *incident) slowest(c *cluster, partitions []int32) int32 {
+	return slices.MaxFunc(partitions, func(p, q int32) int {
+		return cmp.Compare(x.inSync(c.placed[p], p, p+1), x.inSync(c.placed[q], q, q+1))
+	})
+}
+
+// resampleOffline replaces the outcomes of the classes that lost all replicas. The brokers of a sampled
+// incident are down until the topic's slowest partition has caught up, but these partitions have a
+// leader as soon as their own replicas are back.
+func (d *day) resampleOffline(x *incident, topic *price.Incident, numbers []int, classes []hitClass, outcomes []price.Outcome, draw int) error {
+	var offline []int
+	var partitions []int32
+	own := *topic
+	own.Classes = nil
+	for i := range classes {
+		if c := &classes[i]; c.early != nil && !c.class.Survives() {
+			offline, partitions, own.Classes = append(offline, i), append(partitions, c.partitions...), append(own.Classes, c.class)
+		}
+	}
+	if len(offline) == 0 {
+		return nil
+	}
+	p := x.slowest(&d.cluster, partitions)
+	if own.Faults, _ = x.faults(numbers, p, p+1); slices.EqualFunc(own.Faults, topic.Faults, func(a, b scenarios.Fault) bool { return a.Duration == b.Duration }) {
+		return nil
+	}
+	sooner, err := d.market.Outcomes(d.ctx, own, draw)
+	if err != nil {
+		return err
+	}
+	for k, i := range offline {
+		outcomes[i], classes[i].early = sooner[k], x.early(&d.cluster, classes[i].partitions, p, p+1)
+	}
+	return nil
 }
 
 // rack is where the first broker that breaks stands.

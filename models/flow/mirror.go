@@ -46,7 +46,7 @@ func (d *day) blockReading(group int) {
 	for _, waits := range w.together() {
 		if full := w.fills(waits, loadEnds); full.to > full.from {
 			for p := range d.partitionsOf(group) {
-				d.troubles[group] = append(d.troubles[group], trouble{from: full.from, partition: int32(p), ready: []comeback{{at: latest(waits)}}})
+				d.troubles[group] = append(d.troubles[group], trouble{from: full.from, partition: int32(p), ready: []comeback{{at: w.drains(waits, loadEnds)}}})
 			}
 		}
 	}

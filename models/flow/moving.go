@@ -55,6 +55,7 @@ type haulage struct {
 	step    int
 	placed  [][]kafka.BrokerID          // by partition, as of now
 	lagging [][]*newCopy                // by partition: the replicas that are catching up
+	emptied []sim.Time                  // by partition: when it last restarted with an empty log; 0 if it never did
 	lines   map[[2]kafka.BrokerID]*line // by leader and follower
 	carrier []carrier                   // by broker of the scenario, from 1
 	load    clusterLoad
@@ -73,6 +74,7 @@ func (d *day) moveData() {
 		}
 		h.lines, h.carrier = make(map[[2]kafka.BrokerID]*line), make([]carrier, len(d.cluster.nodes)+1)
 		h.placed, h.lagging = slices.Clone(d.cluster.placed), make([][]*newCopy, len(d.cluster.placed))
+		h.emptied = make([]sim.Time, len(h.placed))
 		for _, b := range h.brokers {
 			h.carrier[b].credit = newCredit(d.cluster.nodes[b-1].Hardware)
 		}

@@ -113,7 +113,7 @@ func (d *day) tellOfKafka(services *lapse.Day, service int) error {
 	if !s.Acknowledged {
 		loadEnds, _ := d.ends()
 		for _, waits := range w.together() {
-			if full, ends := w.fills(waits, loadEnds), latest(waits); full.to > full.from {
+			if full, ends := w.fills(waits, loadEnds), w.drains(waits, loadEnds); full.to > full.from {
 				services.Waits = append(services.Waits, lapse.Wait{Service: service, From: full.from, Until: ends, To: ends, Share: 1, Patience: w.spec.Config.MaxBlock})
 			}
 		}

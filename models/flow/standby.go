@@ -59,7 +59,7 @@ func (w *writer) silences(loadEnds sim.Time) []span {
 	var silent []span
 	for _, waits := range w.together() {
 		if full := w.overflow(waits, loadEnds); full.to > full.from {
-			silent = append(silent, span{full.from, latest(waits)})
+			silent = append(silent, span{full.from, w.drains(waits, loadEnds)})
 		}
 	}
 	cuts := make([]sim.Time, 0, 2*len(w.waits))

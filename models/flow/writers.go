@@ -1,11 +1,13 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/price"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/reports/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -124,10 +126,14 @@ func (w *writer) expired(x *wait, full span) float64 {
 		return 0
 	}
 	until := min(x.until, x.to.Add(-limit))
-	if full.to > full.from {
-		until = min(until, max(full.from, x.from))
+	if full.to <= full.from {
+		return x.share * w.offered(x.from, until)
 	}
-	return x.share * w.offered(x.from, until)
+	records := w.offered(x.from, min(until, max(full.from, x.from)))
+	if again := max(full.to, x.from); until.Sub(again) > w.spec.Config.MaxBlock { // the wait outlasts the full buffer
+		records += w.offered(again, until)
+	}
+	return x.share * records
 }
 
 // overflow is when records find no room in the clients' buffers because others wait. Once
@@ -139,7 +145,7 @@ func (w *writer) overflow(waits []wait, loadEnds sim.Time) span {
 	if w.spec.Config.MaxBlock == scenarios.Forever {
 		return span{}
 	}
-	ends := latest(waits)
+	ends := w.drains(waits, loadEnds)
 	lasts := ends.Sub(earliest(waits))
 	made := min(lasts-w.spec.Config.DeliveryTimeout, full.from.Sub(earliest(waits)))
 	return span{full.from, min(full.to, ends.Add(-w.spec.Config.MaxBlock-max(0, made)))}
@@ -147,14 +153,10 @@ func (w *writer) overflow(waits []wait, loadEnds sim.Time) span {
 
 // fills is from when on waiting records leave no room for more, until when more would join them.
 func (w *writer) fills(waits []wait, loadEnds sim.Time) span {
-	held, expired := 0.0, 0.0
+	held, room := 0.0, float64(w.spec.Instances)*w.room()
 	for _, x := range waits {
-		x = x.before(loadEnds)
-		lost := w.expired(&x, span{})
-		expired += lost
-		held += x.share*w.offered(x.from, x.until) - lost
+		held += w.buffered(x.before(loadEnds))
 	}
-	room := float64(w.spec.Instances) * w.room()
 	if held <= room {
 		return span{}
 	}
@@ -162,7 +164,38 @@ func (w *writer) fills(waits []wait, loadEnds sim.Time) span {
 	for _, x := range waits {
 		until = max(until, x.until)
 	}
-	return span{from.Add(time.Duration(float64(until.Sub(from)) * room / (held + expired))), until}
+	until = min(until, w.drains(waits, loadEnds))
+	offered := 0.0
+	for _, x := range waits {
+		x = x.before(min(until, loadEnds))
+		offered += x.share * w.offered(x.from, x.until)
+	}
+	if offered <= room {
+		return span{}
+	}
+	return span{from.Add(time.Duration(float64(until.Sub(from)) * room / offered)), until}
+}
+
+// buffered is how many records of a wait have not expired when it ends.
+func (w *writer) buffered(x wait) float64 {
+	return x.share*w.offered(x.from, x.until) - w.expired(&x, span{})
+}
+
+// drains is when a full buffer has room again: when the waits that go on are too few to fill it. Their
+// records expire after delivery.timeout.ms, so however long they last they hold only that much. Waits
+// that end within this timeout of the last one are taken to end with it.
+func (w *writer) drains(waits []wait, loadEnds sim.Time) sim.Time {
+	last, room := latest(waits), float64(w.spec.Instances)*w.room()
+	for _, x := range slices.SortedStableFunc(slices.Values(waits), func(a, b wait) int { return cmp.Compare(b.to, a.to) }) {
+		if room -= w.buffered(x.before(loadEnds)); room >= 0 {
+			continue
+		}
+		if last.Sub(x.to) > w.spec.Config.DeliveryTimeout {
+			return x.to
+		}
+		break
+	}
+	return last
 }
 
 // room is how many records fit into one client's buffer. The Java client takes memory by
@@ -174,4 +207,35 @@ func (w *writer) room() float64 {
 		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * max(1, math.Floor(float64(c.BatchSize)/producer.EstimatedSize(c, size)))
 	}
 	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
+}
+
+// A detour is when clients learn that a partition has no leader or too few in-sync replicas, while
+// other partitions accept writes; Never if they do not.
+type detour struct{ leaderless, underMinISR sim.Time }
+
+// detourOf returns the detour around the partitions of a class. Others accept writes after the time elsewhere.
+func (d *day) detourOf(at sim.Time, class *hitClass, o *price.Outcome, elsewhere time.Duration) detour {
+	ends, _ := d.ends()
+	around := detour{sim.Never, sim.Never}
+	if len(class.partitions) < d.spec.Topics[class.topic].Partitions {
+		session := d.spec.Clusters[d.spec.Topics[class.topic].Cluster].Config.SessionTimeout
+		if o.Leaderless > 0 {
+			around.leaderless = at.Add(max(o.Writes.From+session+hears, min(o.Writes.To, ends.Sub(at))-o.Leaderless+session+hears, elsewhere))
+		}
+		if o.UnderMinISR > 0 {
+			around.underMinISR = at.Add(max(o.Writes.From+session+hears, elsewhere))
+		}
+	}
+	return around
+}
+
+// begins is when a producer stops writing to the partition (picker.rank in models/kafka/producer).
+func (t detour) begins(p *scenarios.Producer) sim.Time {
+	switch {
+	case p.Keys.Count > 0:
+		return sim.Never
+	case p.Partitioner == scenarios.AvoidUnderReplicated && p.Config.Acks == scenarios.AcksAll:
+		return min(t.leaderless, t.underMinISR)
+	}
+	return t.leaderless
 }

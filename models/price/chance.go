@@ -20,7 +20,7 @@ func (m *Market) addChances(ctx context.Context, incident *Incident, outcomes []
 	}
 	for i, c := range incident.Classes {
 		switch {
-		case c[0] == 0 || !c.survives():
+		case c[0] == 0 || !c.Survives():
 		case dies:
 			outcomes[i].LostAcked, outcomes[i].Truncated, outcomes[i].Tail = 0, 0, quiet.Tail
 		default:

@@ -154,8 +154,8 @@ func eachOnce(all []Class) []Class {
 	return slices.Compact(classes)
 }
 
-// survives says whether a partition has a copy that is not hit.
-func (c Class) survives() bool { return strings.Contains(string(c), "\x00") }
+// Survives reports whether a partition has a replica that is not hit.
+func (c Class) Survives() bool { return strings.Contains(string(c), "\x00") }
 
 // check says, in words for the user, why an incident has no price.
 func (m *Market) check(incident *Incident) error {

@@ -69,7 +69,7 @@ func (t *timeline) losesMachines(instant int) bool {
 func calmBefore(incident *Incident) time.Duration {
 	const unsynced = 40 * time.Second
 	lost := slices.ContainsFunc(incident.Faults, func(f scenarios.Fault) bool { return f.Kind == scenarios.MachineLoss })
-	if lost && slices.ContainsFunc(incident.Classes, func(c Class) bool { return !c.survives() }) {
+	if lost && slices.ContainsFunc(incident.Classes, func(c Class) bool { return !c.Survives() }) {
 		return unsynced
 	}
 	return calm

@@ -3,7 +3,6 @@ package years
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -72,11 +71,12 @@ func (s *Study) count(ctx context.Context, x *incident) error {
 		x.cost, x.spared = make(counts, len(s.table.columns)), true
 		return nil
 	}
-	c, cost, err := s.runUntilInSync(ctx, x)
+	s.extend(ctx, x)
+	lasts := x.lasts()
+	c, cost, err := s.run(ctx, s.market(x), x.faults, lasts, x.number)
 	if err != nil {
 		return err
 	}
-	lasts := x.lasts()
 	for i := range c.Outages {
 		c.Outages[i].To = min(c.Outages[i].To, sim.Time(lasts))
 	}
@@ -89,15 +89,17 @@ func (s *Study) count(ctx context.Context, x *incident) error {
 	return nil
 }
 
-// runUntilInSync counts an incident in a run that is long enough for its brokers to recover and catch up.
-func (s *Study) runUntilInSync(ctx context.Context, x *incident) (flow.Count, counts, error) {
-	for {
-		c, cost, err := s.run(ctx, s.market(x), x.faults, x.lasts(), x.number)
-		open := slices.ContainsFunc(c.Outages, func(o flow.Outage) bool { return o.To > sim.Time(x.lasts()) })
-		if err != nil || !open || x.extra >= longestCatchUp {
-			return c, cost, err
+// extend makes an incident's run long enough for its brokers to recover and catch up.
+func (s *Study) extend(ctx context.Context, x *incident) {
+	inSync := func(lasts time.Duration) (at sim.Time) {
+		for _, o := range s.window(x.faults, lasts).Outages(ctx, x.number) {
+			at = max(at, o.To)
 		}
-		x.extra = min(4*(x.extra+after), longestCatchUp)
+		return at
+	}
+	x.extra = 0
+	if lasts := x.lasts(); inSync(lasts) > sim.Time(lasts) {
+		x.extra = min(inSync(lasts+longestCatchUp).Sub(0)-lasts, longestCatchUp-after) + after
 	}
 }
 

@@ -4,22 +4,25 @@
 #
 # What happens
 #   * No acknowledged record is lost, as long as nobody destroys all copies by mistake.
-#   * All the same only some five nines of what is offered arrive. Every other year a
-#     roll-out goes wrong and stops two brokers for half an hour. Where they share
-#     partitions, writers need both and get neither: buffers fill, and what does not fit is
-#     dropped, as nobody may wait here (max.block.ms=0).
-#   * This is what producers see when they count what they could not send.
+#   * About eight nines of the offered records arrive. Every other year a roll-out goes wrong
+#     and stops two brokers for half an hour. The partitions that they share reject writes.
+#     The partitioner avoids them within seconds, and only the records already queued expire.
+#   * When a zone goes down, most writes wait until its brokers are fenced. The buffers fill
+#     and the rest is dropped, because the caller must not block (max.block.ms=0).
+#   * Producers see all of these losses as failed sends.
 #
-# So acks=all turns losses that nobody sees into ones that everybody sees, and into more of them.
+# So acks=all replaces silent losses with visible ones. They stay small only because the records
+# have no key and can go to another partition.
 #
 # Look at
 #   * durability.acked.nines beside durability.end_to_end.nines; what it is made of (--full).
 #
 # Try
 #   * kafkasim compare viewing-history-year viewing-history-year-acks-all
+#   * --set producers.playback.keys.count=1000000   (records must wait for their partition)
 #   * --set topics.playback.config.min.insync.replicas=1   (writes go on with one copy)
 scenario: viewing-history-year-acks-all
-description: The same year with acks=all. Nothing acknowledged is lost, and a bad roll-out costs more than all failures did.
+description: The same year with acks=all. Nothing acknowledged is lost, and producers write around partitions that lack replicas.
 duration: 8760 h
 replications: 200
 seed: 1
@@ -52,8 +55,9 @@ objectives:
 expect:
   # What is acknowledged is on two copies at least; three are destroyed at once in one of 300 years.
   - durability.acked.nines >= 8
-  # Half a roll-out a year, two thirds of which hit brokers that share partitions: an eighth of the
-  # 960 are on one of two, a hundredth on both. 25 min of a hundredth of 600,000/s are 1e7, and at
-  # most a quarter of all while buffers are full: 2e8. Of 1.9e13 that is 4.9 to 6.3 nines.
-  - durability.end_to_end.nines >= 4.4
-  - durability.end_to_end.nines <= 6.5
+  # Half a roll-out a year stops two brokers, which share a hundredth of the partitions on average.
+  # Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 a year, or half of that at
+  # night. At most 0.09 zone outages a year drop all records for 30 s at 1M/s: 3e6. Of 1.9e13 records
+  # that is 6.8 to 9.1 nines.
+  - durability.end_to_end.nines >= 6.8
+  - durability.end_to_end.nines <= 9.1

@@ -14,14 +14,13 @@
 #
 # The talk asks for four to five nines. For this cluster to have only five, everything that fails
 # would have to fail some 300 times as often. What is left out here costs more: bugs of
-# applications, and settings that somebody gets wrong. viewing-history-year-acks-all has
-# five nines end to end, by one of these.
+# applications, and settings that somebody gets wrong.
 #
 # Look at
 #   * what it is made of (--full), and the lines for low and high rates of failures.
 #
 # Try
-#   * --set producers.playback.config.acks=all   (nothing acknowledged is lost, and more is not sent)
+#   * --set producers.playback.config.acks=all   (nothing acknowledged is lost, and some sends fail)
 #   * --set faults.0.rates=high
 scenario: viewing-history-year
 description: A year of a viewing-history service as Netflix told of it, with acks=1. Frozen brokers and planned restarts lose what is lost.
