@@ -27,6 +27,7 @@ func (s *session) carried(given func(flag string) bool, o *planOptions) error {
 	c := &spec.Clusters[0]
 	q.Demand.Within(c)
 	b := plan.Of(c.Brokers[0].Hardware)
+	b.Space = c.Brokers[0].Hardware.Disk
 	if o.disk != "" {
 		if b.Space, err = scenarios.ParseSize(o.disk); err != nil || b.Space <= 0 {
 			return usage(fmt.Errorf("--disk %s: write a size such as 2TB", o.disk))
