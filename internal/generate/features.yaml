@@ -75,7 +75,9 @@ features:
   objectives:
     objectives: [records.lost.acked == 0, max(lag.time) < 1 min, p99(produce.latency) < 50 ms, max(under_replicated.time) < 1 h]
     expect: [records.generated >= 0]
-  precision: {precision: {metric: broker.utilization, relative_error: 90 %, max_time: 1 min}}
+  precision: # needs a producer, because a metric that is zero never reaches a relative error
+    precision: {metric: records.generated, relative_error: 50 %, max_time: 2 min}
+    producers: {app: {}}
   alerts:
     alerts: [rules.yaml]
     scrape: {interval: 30 s, jobs: {kafka: brokers}, labels: {env: prod}}
