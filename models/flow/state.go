@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -82,6 +83,9 @@ const leastCommit = 100 * time.Millisecond
 func (g *readers) commitInterval() time.Duration {
 	if g.spec.State != nil {
 		return g.spec.State.Checkpoint
+	}
+	if g.spec.Commit != scenarios.CommitAfterProcessing { // it commits each poll, whatever auto.commit.interval.ms is
+		return leastCommit
 	}
 	return max(g.spec.Config.AutoCommitInterval, leastCommit)
 }

@@ -159,11 +159,10 @@ func (g *readers) finish(m *reader) {
 	m.held, m.hand = 0, m.hand[:0]
 	if m.until >= m.commitAt {
 		m.done = 0
-		for m.commitAt <= m.until {
-			m.commitAt = m.commitAt.Add(g.commitInterval())
-		}
+		interval := g.commitInterval()
+		m.commitAt = m.commitAt.Add((m.until.Sub(m.commitAt)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count
 		if many { // it committed on the way, and has gone on
-			m.done = m.until.Sub(m.commitAt.Add(-g.commitInterval())).Seconds() / g.effort(m)
+			m.done = m.until.Sub(m.commitAt.Add(-interval)).Seconds() / g.effort(m)
 		}
 	}
 }
