@@ -96,6 +96,9 @@ func TestShippedScenarios(t *testing.T) {
 			set := asExpected(t, e, spec, &stock, settled)
 			shows := trapOf(e.Name)
 			for _, w := range set.Warnings {
+				if endsBeforeRejoin(e.Name) && strings.Contains(w, "under_replicated.time is only a lower bound") {
+					continue
+				}
 				if !slices.ContainsFunc(shows, func(words string) bool { return strings.Contains(w, words) }) {
 					t.Errorf("warning: %s", w)
 				}
@@ -132,6 +135,15 @@ func cheaperThan(name string) string {
 	return ""
 }
 
+// endsBeforeRejoin reports whether a scenario's load ends so soon after a broker returns that a run can end before
+// the broker is back in the ISR.
+func endsBeforeRejoin(name string) bool {
+	return slices.Contains([]string{
+		"copied-at-least-once", "copied-exactly-once", "java-leader-cut-off-acks-1", "java-leader-cut-off-acks-all",
+		"java-leader-stopped-acks-1", "java-leader-stopped-acks-all", "sigterm-acks-1", "sigterm-acks-all",
+	}, name)
+}
+
 // trapOf is what a scenario is warned of because it shows just that.
 func trapOf(name string) []string {
 	switch name {
@@ -142,7 +154,7 @@ func trapOf(name string) []string {
 	case "poison-record":
 		return []string{"had not drained"}
 	case "throttle-below-the-traffic":
-		return []string{"is below the traffic", "was not through"}
+		return []string{"is below the traffic", "had not finished"}
 	case "disk-fills":
 		return []string{"is full after about", "a disk was full"}
 	case "never-woken":

@@ -169,8 +169,8 @@ func (s *settingsFile) concurrency(group *node, h hit, stored bool) {
 		s.addKey(group, h)
 	case group.get(members) != nil:
 		if each > 1 {
-			s.notes = append(s.notes, note{s.line(h.property), fmt.Sprintf(
-				"%s does not multiply the members of group %s, which counts consumers; if members counts pods, add concurrency: %d beside it", h.name, name, each)})
+			s.suspect(s.line(h.property),
+				"%s does not multiply the members of group %s, which counts consumers; if members counts pods, add concurrency: %d beside it", h.name, name, each)
 		}
 	case valid && replicas > 0 && replicas <= maxClients/each:
 		s.addKey(group, h)

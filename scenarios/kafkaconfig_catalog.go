@@ -189,6 +189,9 @@ func invalidValue(want string) classification {
 // or rule covers counts as not modelled, never as harmless.
 func (p settingPlace) classify(name, value string) classification {
 	value = strings.TrimSpace(value)
+	if p == brokerPlace && enablesTLS(name, value) {
+		return classification{status: NotModelled, reason: withoutTLS}
+	}
 	if c, listed := p.classifyListed(name, value); listed {
 		return c
 	}

@@ -1,6 +1,32 @@
 package scenarios
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
+
+const withoutTLS = "Connections are simulated without TLS. Encryption costs CPU time and disables zero-copy reads, so real " +
+	"brokers and clients reach their limits at a lower throughput"
+
+// enablesTLS reports whether a broker setting selects TLS for a listener. A listener is named after its protocol
+// unless listener.security.protocol.map assigns one. The default map has SSL:SSL, which selects nothing by itself.
+func enablesTLS(name, value string) bool {
+	isTLS := func(protocol string) bool { return protocol == "SSL" || protocol == "SASL_SSL" }
+	for item := range strings.SplitSeq(strings.ToUpper(strings.ReplaceAll(value, " ", "")), ",") {
+		listener, protocol, _ := strings.Cut(item, ":")
+		switch name {
+		case "listeners", "advertised.listeners", "inter.broker.listener.name":
+			if isTLS(listener) {
+				return true
+			}
+		case "listener.security.protocol.map":
+			if isTLS(protocol) && listener != protocol {
+				return true
+			}
+		}
+	}
+	return false
+}
 
 // unmodelledGroups are the settings that can change the results and that the models do not use. Any value other than
 // the listed ones gives a warning before the result. Types, ranges and defaults are those of the ConfigDefs of
@@ -28,8 +54,7 @@ func unmodelledNetwork() []settingGroup {
 			consumer: `client.rack`,
 		},
 		{
-			reason: "Connections are simulated without TLS. Encryption costs CPU time and disables zero-copy reads, so real " +
-				"brokers and clients reach their limits at a lower throughput",
+			reason: withoutTLS,
 			broker: `security.inter.broker.protocol:oneof(PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL)=PLAINTEXT|SASL_PLAINTEXT`,
 			client: `security.protocol:anycase(SASL_SSL,PLAINTEXT,SSL,SASL_PLAINTEXT)=PLAINTEXT|SASL_PLAINTEXT`,
 		},

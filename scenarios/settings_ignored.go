@@ -134,14 +134,13 @@ func (s *resolver) warnOfSettings() {
 
 // warnOfGroup warns of settings that share a status and a reason, and names every one of them.
 func (s *resolver) warnOfGroup(group []*ignoredSetting) {
-	const perWarning = 4 // keeps a message below maxMessage
 	var names []string
 	for _, ignored := range group {
 		if !slices.Contains(names, ignored.setting.Name) {
 			names = append(names, ignored.setting.Name)
 		}
 	}
-	for chunk := range slices.Chunk(names, perWarning) {
+	for _, chunk := range splitToFit(names, group) {
 		part := slices.DeleteFunc(slices.Clone(group), func(i *ignoredSetting) bool { return !slices.Contains(chunk, i.setting.Name) })
 		words := make([]string, len(chunk))
 		for i, name := range chunk {
@@ -159,6 +158,20 @@ func (s *resolver) warnOfGroup(group []*ignoredSetting) {
 		}
 		s.doubt(at, "%s", fmt.Sprintf("%s %s. %s", subject, predicate, part[0].reason))
 	}
+}
+
+// splitToFit divides the names of a group of settings among as few warnings as maxMessage allows.
+func splitToFit(names []string, group []*ignoredSetting) (chunks [][]string) {
+	const reserved = 130 // bytes for the file names and the predicate
+	room := 0
+	for _, name := range names {
+		size := len(withValue(name, group)) + len(", ")
+		if size > room {
+			chunks, room = append(chunks, nil), maxMessage-reserved-len(group[0].reason)
+		}
+		chunks[len(chunks)-1], room = append(chunks[len(chunks)-1], name), room-size
+	}
+	return chunks
 }
 
 // withValue returns NAME=VALUE, or only the name if the value is hidden or differs between the settings.

@@ -183,7 +183,7 @@ func (s *resolver) warnOfFullDisks(cluster int, at place) {
 			until = s.spec.Faults[i].At
 		}
 		if b, full := s.spec.firstFull(cluster, &l, inflow, until); b != nil {
-			s.warn(at, "the disk of broker %d (%s) is full after about %s at this rate and retention%s, and the broker stops; "+
+			s.doubt(at, "the disk of broker %d (%s) is full after about %s at this rate and retention%s, and the broker stops; "+
 				"keep less (retention.ms, retention.bytes), or add disk or brokers", b.ID, spellBytes(b.Hardware.Disk), spellRoughly(float64(max(from, full))), moved)
 			return
 		}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -105,6 +106,9 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 			continue
 		}
 		words := scenarios.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings)))
+		if _, is := terminal(s.stdout.to); is { // scripts and editors get one line per message
+			words = wrapMessages(words, s.width())
+		}
 		if v.Valid {
 			words += name + ": valid\n" + podLines(spec)
 		}
@@ -118,6 +122,34 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 		}
 	}
 	return ended(code)
+}
+
+// wrapMessages breaks the messages of rendered problems between words and indents their continuation lines, so that
+// only a message's first line begins with FILE:LINE:. Source excerpts, which are indented, stay as they are.
+func wrapMessages(text string, width int) string {
+	const indent = "  "
+	var out strings.Builder
+	for line := range strings.Lines(text) {
+		if strings.HasPrefix(line, " ") {
+			out.WriteString(line)
+			continue
+		}
+		used := 0
+		for i, word := range strings.Split(strings.TrimSuffix(line, "\n"), " ") {
+			size := utf8.RuneCountInString(word)
+			if i > 0 && used+1+size > width {
+				out.WriteString("\n" + indent)
+				used = len(indent)
+			} else if i > 0 {
+				out.WriteByte(' ')
+				used++
+			}
+			out.WriteString(word)
+			used += size
+		}
+		out.WriteByte('\n')
+	}
+	return out.String()
 }
 
 // unrunnable is why `run` would refuse a scenario in which each part is right.

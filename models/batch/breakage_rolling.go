@@ -33,7 +33,7 @@ func (w *breakage) noteUnfinished() {
 			if f.Target.Kind == scenarios.TargetMember {
 				what = "members"
 			}
-			w.warn(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %d %s were through", f.Line, done, len(a.nodes), what))
+			w.warn(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %d %s had restarted", f.Line, done, len(a.nodes), what))
 		}
 	}
 }

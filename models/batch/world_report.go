@@ -3,6 +3,7 @@ package batch
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/story"
 	"github.com/kafkasim/kafkasim/reports/result/tally"
@@ -81,7 +82,7 @@ func (w *world) checkBounds(s *tally.Sheet) {
 
 // topicSheet fills in the topics of the scenario; internal ones come after them.
 func (w *world) topicSheet(s *tally.Sheet) {
-	o := &w.observed
+	o, returning := &w.observed, w.returningBrokers()
 	for t := range s.Spec.Topics {
 		c := &o.topics[t]
 		sum := tally.Topic{Clean: c.clean, Unclean: c.unclean, Shrinks: c.shrinks, Expands: c.expands, Failover: &o.failover[t]}
@@ -94,11 +95,43 @@ func (w *world) topicSheet(s *tally.Sheet) {
 			}
 			sum.Leaderless += x.leaderlessTime
 			sum.UnderReplicated += x.underReplicatedTime
+			sum.Recovering = sum.Recovering || x.UnderReplicated && w.awaitsReplica(int(topic.first)+p, returning)
 			sum.UnderMinISR += x.underMinTime
 			sum.Unavailable += x.unavailableTime
 		}
 		s.Topics = append(s.Topics, sum)
 	}
+}
+
+// returningBrokers reports for each broker whether its replicas can still rejoin the ISR: it is running or will
+// restart, and no permanent fault keeps it out.
+func (w *world) returningBrokers() []bool {
+	returning, away := make([]bool, w.plan.brokers), w.stayAway()
+	for b := range returning {
+		returning[b] = !away[b] && w.answers(nodeID(b))
+	}
+	for i := range w.faults.active {
+		a, f := &w.faults.active[i], &w.plan.spec.Faults[i]
+		if a.begun && f.Duration == scenarios.Forever && (f.Kind == scenarios.NetworkPartition || f.Kind == scenarios.NetworkLoss && f.Loss >= 1) {
+			return make([]bool, w.plan.brokers) // a running broker may be cut off permanently
+		}
+		for _, n := range a.nodes {
+			if a.begun && !a.ended && f.Duration != scenarios.Forever && int(n) < w.plan.brokers {
+				returning[n] = !away[n]
+			}
+		}
+	}
+	return returning
+}
+
+// awaitsReplica reports whether a partition's ISR lacks the replica of a returning broker.
+func (w *world) awaitsReplica(p int, returning []bool) bool {
+	for i, id := range w.assigned[p] {
+		if returning[id-1] && !w.control.image[p].ISR.Has(kafka.ReplicaIndex(i)) {
+			return true
+		}
+	}
+	return false
 }
 
 // groupSheet fills in the groups.

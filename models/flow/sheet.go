@@ -1,13 +1,18 @@
 package flow
 
 import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // sheet is what the day has counted, but for the load of brokers. Every record has one end.
 func (d *day) sheet() *tally.Sheet {
 	s := &tally.Sheet{Spec: d.spec, Bounded: true, Throttles: true, Load: d.spec.Duration, Fencings: whole(d.fencings), Topics: d.topics, Operations: d.work}
+	d.markRecovering()
 	ends := d.readEnds()
 	for i := range d.writers {
 		s.Producers = append(s.Producers, d.producer(i, &ends[i]))
@@ -19,6 +24,33 @@ func (d *day) sheet() *tally.Sheet {
 	_, last := d.ends()
 	d.nodes.Report(last, s)
 	return s
+}
+
+// markRecovering marks the topics with a replica that is still on its way back into the ISR when the load ends.
+func (d *day) markRecovering() {
+	end, _ := d.ends()
+	for i := range d.broken {
+		b := &d.broken[i]
+		if b.away == scenarios.Forever || b.at >= end || b.lacks() <= end.Sub(b.at) {
+			continue
+		}
+		returns := func(x kafka.BrokerID) bool { return slices.Contains(b.brokers, x) && !d.staysDown(x, end) }
+		for t := range d.spec.Topics {
+			first := int32(d.cluster.first[t])
+			last := first + int32(d.spec.Topics[t].Partitions)
+			hosted := slices.ContainsFunc(d.cluster.placed[first:last], func(replicas []kafka.BrokerID) bool { return slices.ContainsFunc(replicas, returns) })
+			if hosted && d.topics[t].UnderReplicated > 0 && b.lacksIn(first, last) > end.Sub(b.at) {
+				d.topics[t].Recovering = true
+			}
+		}
+	}
+}
+
+// staysDown reports whether a broker has gone down permanently before a time.
+func (d *day) staysDown(broker kafka.BrokerID, before sim.Time) bool {
+	return slices.ContainsFunc(d.broken, func(b breakage) bool {
+		return b.away == scenarios.Forever && b.at < before && slices.Contains(b.brokers, broker)
+	})
 }
 
 // producer gives a producer's records their ends.

@@ -27,6 +27,9 @@ func CauseOfAll(set *result.Set, spec *scenarios.Spec, metric string, run int) *
 		return nil
 	default:
 		c.Title = "The day draws such losses by their chance; the incident that it simulated has none."
+		if why := whyTransactionsAbort(spec); why != "" && metric == "records.lost.expired" {
+			c.Title, c.Why = "Transactions time out before they are committed.", why
+		}
 	}
 	return c
 }

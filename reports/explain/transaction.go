@@ -44,7 +44,7 @@ func (t *teller) transactionTimedOut(r *story.Record) {
 	t.rule("The coordinator aborts a transaction that exceeds transaction.timeout.ms and fences its producer. Consumers with isolation.level=read_committed skip its records.",
 		"core/.../coordinator/transaction/TransactionCoordinator.scala, abortTimedOutTransactions")
 	if producer.CommitEvery >= timeout {
-		t.told.Why = fmt.Sprintf("the producer commits every %s, but the coordinator aborts a transaction after transaction.timeout.ms (%s)", span(producer.CommitEvery), span(timeout))
+		t.told.Why = commitsTooRarely("the producer", producer)
 		t.cure(fmt.Sprintf("commit more often than every %s", span(producer.CommitEvery)), "more requests to the transaction coordinator",
 			scenarios.Override{Path: "producers." + producer.Name + ".transactions.every", Value: fmt.Sprintf("%d ms", max(1, timeout.Milliseconds()/2))})
 	} else {
@@ -55,4 +55,29 @@ func (t *teller) transactionTimedOut(r *story.Record) {
 			producerSetting(producer, "transaction.timeout.ms", longer))
 	}
 	t.advise("an application that resends the records of an aborted transaction", "it keeps its input until the commit")
+}
+
+// commitsTooRarely explains why the transactions of a producer time out.
+func commitsTooRarely(subject string, p *scenarios.Producer) string {
+	return fmt.Sprintf("%s commits every %s, but the coordinator aborts a transaction after transaction.timeout.ms (%s)",
+		subject, span(p.CommitEvery), span(p.Config.TransactionTimeout))
+}
+
+// whyTransactionsAbort names the first producer or forwarding group whose transactions time out without any fault.
+// It returns "" if there is none.
+func whyTransactionsAbort(spec *scenarios.Spec) string {
+	aborts := func(p *scenarios.Producer, topic int) bool {
+		return p.AbortedShare(&spec.Clusters[spec.Topics[topic].Cluster].Config) > 0
+	}
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; aborts(p, p.Topic) {
+			return commitsTooRarely("producer "+p.Name, p)
+		}
+	}
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; g.Writer != nil && g.Forward != nil && aborts(g.Writer, *g.Forward) {
+			return commitsTooRarely("group "+g.Name, g.Writer)
+		}
+	}
+	return ""
 }

@@ -34,7 +34,7 @@ func taskInWords(set *result.Set, metric string) (string, bool) {
 	}
 	for _, warning := range set.Warnings {
 		if strings.Contains(warning, metric+" has no value") {
-			return "was not through when the load ended", true
+			return "had not finished when the load ended", true
 		}
 	}
 	return "", false

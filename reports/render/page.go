@@ -65,7 +65,12 @@ func (p *page) happened() {
 			lead = ""
 		}
 		last = s.lead
-		p.paragraph("  "+lead+pad(widest-columns(lead)+columnGap), s.style, clean(s.words))
+		lead = "  " + lead + pad(widest-columns(lead)+columnGap)
+		if s.lead == tryLead { // a line break would end the command when the flag is pasted
+			p.line(p.paint(s.style, lead) + clean(s.words))
+			continue
+		}
+		p.paragraph(lead, s.style, clean(s.words))
 	}
 }
 

@@ -17,6 +17,9 @@ type statement struct {
 	style style
 }
 
+// tryLead is the label of a flag that applies a fix.
+const tryLead = "Try"
+
 // openings make the first lines of a report, in their order. Whoever has more to say first adds a
 // function here; one that returns nothing is silent.
 func openings() []func(*result.Set) []statement {
@@ -382,7 +385,7 @@ func causeInWords(set *result.Set) []statement {
 		}
 		all = append(all, statement{"Fix", setting, good}, statement{lead: "Trade-off", words: cure.Price})
 		for _, flag := range cure.Flags() {
-			all = append(all, statement{lead: "Try", words: flag})
+			all = append(all, statement{lead: tryLead, words: flag})
 		}
 	}
 	return all

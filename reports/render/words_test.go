@@ -91,3 +91,14 @@ func TestADoubtComesFirst(t *testing.T) {
 		t.Errorf("each stands there once:\n%s", out.String())
 	}
 }
+
+func TestTryFlagStaysOnOneLine(t *testing.T) {
+	t.Parallel()
+	const setting = "consumers.billing.autoscaler.ensure_even_distribution_of_partitions=true"
+	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Cure{{Setting: "even distribution", Set: []string{setting}}}}}
+	p := page{set: set, width: 60}
+	p.happened()
+	if got := p.out.String(); !strings.Contains(got, " --set "+setting+"\n") {
+		t.Errorf("the flag is split:\n%s", got)
+	}
+}

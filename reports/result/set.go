@@ -92,7 +92,7 @@ type Metric struct {
 	Quantiles  []Quantile // ascending; pooled for a distribution, else over replications
 	Samples    []Column   // "value", or "p50", "p99", "max", "mean" for a distribution
 	Histogram  *Histogram // of a distribution, pooled; nil of nothing
-	Unfinished Unfinished // runs that the figures above leave out
+	Unfinished Unfinished // runs that the figures above leave out, or include with a lower bound
 
 	spread *spread // what a distribution's intervals are made from; nil after Read
 }

@@ -247,6 +247,7 @@ func (s *Sheet) partitions(l *list, label string, from, to int) {
 		sum.Stall, sum.Unelected = max(sum.Stall, x.Stall), max(sum.Unelected, x.Unelected)
 		sum.Leaderless += x.Leaderless
 		sum.UnderReplicated += x.UnderReplicated
+		sum.Recovering = sum.Recovering || x.Recovering
 		sum.UnderMinISR += x.UnderMinISR
 		sum.Unavailable += x.Unavailable
 		failover.Merge(x.Failover)
@@ -256,6 +257,7 @@ func (s *Sheet) partitions(l *list, label string, from, to int) {
 	l.ratio("produce.availability", label, whole-float64(sum.Unavailable), whole)
 	l.value("leaderless.time", label, sum.Leaderless.Seconds())
 	l.value("under_replicated.time", label, sum.UnderReplicated.Seconds())
+	l.unfinished(sum.UnderReplicated, sum.Recovering)
 	l.value("under_min_isr.time", label, sum.UnderMinISR.Seconds())
 	l.count("elections.clean", label, sum.Clean)
 	l.count("elections.unclean", label, sum.Unclean)

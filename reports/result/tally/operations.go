@@ -76,7 +76,7 @@ func (l *list) unfinished(elapsed time.Duration, open bool) {
 	}
 }
 
-// unfinished is a sentence for each task that had not ended, and one for full disks.
+// unfinished is a sentence for each task that had not ended, one for replicas that were still out of sync, and one for full disks.
 func (s *Sheet) unfinished() (words []string) {
 	o := &s.Operations
 	for i, t := range slices.Concat(o.Moves, o.Restarts) {
@@ -84,9 +84,12 @@ func (s *Sheet) unfinished() (words []string) {
 		if i >= len(o.Moves) {
 			metric = "restart.time"
 		}
-		if text := t.Name + " was not through when the load ended, so " + metric + " has no value"; t.To > s.Spec.Duration && !slices.Contains(words, text) {
+		if text := t.Name + " had not finished when the load ended, so " + metric + " has no value"; t.To > s.Spec.Duration && !slices.Contains(words, text) {
 			words = append(words, text)
 		}
+	}
+	if slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.Recovering }) {
+		words = append(words, "some replicas were still out of sync when the run ended, so under_replicated.time is only a lower bound")
 	}
 	if o.Fullest >= 1 {
 		words = append(words, "a disk was full, and its broker stopped; disk.full.after says when")

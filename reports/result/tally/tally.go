@@ -55,6 +55,9 @@ type Topic struct {
 
 	Failover  *stats.Sketch // leader.failover in ns
 	Unelected time.Duration // the longest that a partition had waited for a new leader when the run ended
+	// Recovering is true if the run ended while a replica was out of sync and its broker was not down permanently.
+	// UnderReplicated is then a lower bound.
+	Recovering bool
 }
 
 // A Read is what a group read of a topic.

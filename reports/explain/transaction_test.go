@@ -1,0 +1,28 @@
+package explain_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+func TestFlowModelBlamesTheTransactionTimeout(t *testing.T) {
+	t.Parallel()
+	for every, want := range map[string]bool{"40 s": true, "1 s": false} {
+		spec, problems := scenarios.ParseFiles("txn.yaml", []byte(`scenario: txn
+duration: 12 h
+cluster: {brokers: 3}
+topics: [{name: a, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: a, rate: 500/s, record_size: 1 KB, transactions: {every: `+every+`}, config: {transaction.timeout.ms: 20000}}]
+`), nil, nil)
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		if why := explain.CauseOfAll(new(result.Set), spec, "records.lost.expired", 0).Why; strings.Contains(why, "transaction.timeout.ms") != want {
+			t.Errorf("commits every %s: %q", every, why)
+		}
+	}
+}
