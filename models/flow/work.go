@@ -161,7 +161,7 @@ func (g *readers) finish(m *reader) {
 		m.done = 0
 		interval := g.commitInterval()
 		m.commitAt = m.commitAt.Add((m.until.Sub(m.commitAt)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count
-		if many { // it committed on the way, and has gone on
+		if many {                                                                      // it committed on the way, and has gone on
 			m.done = m.until.Sub(m.commitAt.Add(-interval)).Seconds() / g.effort(m)
 		}
 	}
