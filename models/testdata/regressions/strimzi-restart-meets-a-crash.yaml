@@ -18,8 +18,8 @@ faults:
   - {at: 10 s, kind: rolling_restart, duration: 20 s}
   - {at: 48 s, kind: broker_crash, target: broker 3, duration: 60 s}
 expect:
-  # 60 s down, about 9 s to start and be elected, and about 6 s of log recovery: 700 MB of its 960 MB
-  # are no longer in the page cache, and the disk reads 131 MB/s. A start varies by a few seconds.
+  # 60 s down, about 9 s to start and be elected, and up to 9 s of log recovery: 700 MB of its 960 MB
+  # are no longer in the page cache, and the disk reads 81 MB/s. A start varies by a few seconds.
   - min(produce.stall) > 68 s
   - max(produce.stall) < 82 s
   # 50 records/s for the 8 to 22 s by which that exceeds max.block.ms, less the 80 in the buffer.
