@@ -330,7 +330,7 @@ scenarios:
     produce.latency p99: "8.608 s"
     delivery.latency p99: "10.48 s"
     lag.time max: "19.62 s"
-    lag.drain: "1.493 s"
+    lag.drain: "1.495 s"
     consumers.time: "235.8 member-s"
   text: |
     # Question: How far do consumers lag, and what is processed twice?
@@ -491,11 +491,11 @@ scenarios:
   - "producer archive: records keep their order in a partition, whatever is sent again"
   figures:
     records.generated: "630,720,000,000"
-    records.lost.acked: "96.24"
-    records.lost.buffer: "381.2"
-    records.lost.expired: "0.04692"
-    durability.acked: "99.999999985 %"
-    durability.end_to_end: "99.999999924 %"
+    records.lost.acked: "285.7"
+    records.lost.buffer: "745.6"
+    records.lost.expired: "0.1813"
+    durability.acked: "99.999999955 %"
+    durability.end_to_end: "99.99999984 %"
     produce.availability: "99.9999919 %"
     produce.stall: "4.924 s"
     consumers.time: "0 member-s"
@@ -558,12 +558,12 @@ scenarios:
   - "group router: in a partition without a committed offset, such as a new one, it skips what is there"
   figures:
     records.generated: "6,307,200,000,000"
-    records.lost.acked: "781,457"
-    records.lost.expired: "6,502"
+    records.lost.acked: "783,449"
+    records.lost.expired: "2,560"
     durability.acked: "99.999988 %"
     durability.end_to_end: "99.999988 %"
-    produce.availability: "99.999913 %"
-    produce.stall: "87.11 s"
+    produce.availability: "99.999904 %"
+    produce.stall: "100.3 s"
     consumers.time: "3,027,456,000 member-s"
   text: |
     # Question: How many nines does a year have?
@@ -633,7 +633,7 @@ scenarios:
     records.lost.acked: "4,561"
     durability.acked: "71.44 %"
     durability.end_to_end: "71.44 %"
-    produce.availability: "46.32 %"
+    produce.availability: "46.31 %"
     produce.stall: "41.09 s"
     produce.latency p99: "40.5 s"
     consumers.time: "0 member-s"
@@ -889,8 +889,10 @@ scenarios:
   - "group billing: in a partition without a committed offset, such as a new one, it skips what is there"
   figures:
     records.generated: "378,432,000,000"
+    records.lost.buffer: "700.6"
+    records.lost.expired: "9.246"
     durability.acked: "100 %"
-    durability.end_to_end: "100 %"
+    durability.end_to_end: "99.99999981 %"
     produce.availability: "99.999942 %"
     produce.stall: "10.26 s"
     consumers.time: "567,648,000 member-s"
@@ -1346,12 +1348,12 @@ scenarios:
   - "group ledger, group ledger-standby: in a partition without a committed offset, such as a new one, it skips what is there"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "37,245"
-    records.lost.expired: "2,112"
+    records.lost.buffer: "37,430"
+    records.lost.expired: "1,982"
     durability.acked: "100 %"
     durability.end_to_end: "99.999958 %"
-    produce.availability: "99.99957 %"
-    produce.stall: "11.23 min"
+    produce.availability: "99.99958 %"
+    produce.stall: "11.15 min"
     consumers.time: "756,864,000 member-s"
   text: |
     # Question: How many nines does a year have?
@@ -1559,13 +1561,13 @@ scenarios:
   - "group viewing-history: in a partition without a committed offset, such as a new one, it skips what is there"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.acked: "603,890"
-    records.lost.expired: "24.33"
+    records.lost.acked: "603,912"
+    records.lost.expired: "355.2"
     durability.acked: "99.9999968 %"
     durability.end_to_end: "99.9999968 %"
     produce.availability: "99.999917 %"
-    produce.stall: "30.01 s"
-    consumers.time: "15,137,280,000 member-s"
+    produce.stall: "31.36 s"
+    consumers.time: "15,137,280,452 member-s"
   text: |
     # Question: How many nines does a year have?
     #
@@ -1583,14 +1585,13 @@ scenarios:
     #
     # The talk asks for four to five nines. For this cluster to have only five, everything that fails
     # would have to fail some 300 times as often. What is left out here costs more: bugs of
-    # applications, and settings that somebody gets wrong. viewing-history-year-acks-all has
-    # five nines end to end, by one of these.
+    # applications, and settings that somebody gets wrong.
     #
     # Look at
     #   * what it is made of (--full), and the lines for low and high rates of failures.
     #
     # Try
-    #   * --set producers.playback.config.acks=all   (nothing acknowledged is lost, and more is not sent)
+    #   * --set producers.playback.config.acks=all   (nothing acknowledged is lost, and some sends fail)
     #   * --set faults.0.rates=high
     scenario: viewing-history-year
     description: A year of a viewing-history service as Netflix told of it, with acks=1. Frozen brokers and planned restarts lose what is lost.
@@ -1645,12 +1646,12 @@ scenarios:
   - "group viewing-history: in a partition without a committed offset, such as a new one, it skips what is there"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "10,396,162"
-    records.lost.expired: "4,812,269"
+    records.lost.buffer: "101,737"
+    records.lost.expired: "32,887"
     durability.acked: "100 %"
-    durability.end_to_end: "99.999920 %"
-    produce.availability: "99.99972 %"
-    produce.stall: "11.81 min"
+    durability.end_to_end: "99.99999929 %"
+    produce.availability: "99.99926 %"
+    produce.stall: "65.01 s"
     consumers.time: "15,137,280,000 member-s"
   text: |
     # Question: How many nines does a year have?
@@ -1659,22 +1660,25 @@ scenarios:
     #
     # What happens
     #   * No acknowledged record is lost, as long as nobody destroys all copies by mistake.
-    #   * All the same only some five nines of what is offered arrive. Every other year a
-    #     roll-out goes wrong and stops two brokers for half an hour. Where they share
-    #     partitions, writers need both and get neither: buffers fill, and what does not fit is
-    #     dropped, as nobody may wait here (max.block.ms=0).
-    #   * This is what producers see when they count what they could not send.
+    #   * About eight nines of the offered records arrive. Every other year a roll-out goes wrong
+    #     and stops two brokers for half an hour. The partitions that they share reject writes.
+    #     The partitioner avoids them within seconds, and only the records already queued expire.
+    #   * When a zone goes down, most writes wait until its brokers are fenced. The buffers fill
+    #     and the rest is dropped, because the caller must not block (max.block.ms=0).
+    #   * Producers see all of these losses as failed sends.
     #
-    # So acks=all turns losses that nobody sees into ones that everybody sees, and into more of them.
+    # So acks=all replaces silent losses with visible ones. They stay small only because the records
+    # have no key and can go to another partition.
     #
     # Look at
     #   * durability.acked.nines beside durability.end_to_end.nines; what it is made of (--full).
     #
     # Try
     #   * kafkasim compare viewing-history-year viewing-history-year-acks-all
+    #   * --set producers.playback.keys.count=1000000   (records must wait for their partition)
     #   * --set topics.playback.config.min.insync.replicas=1   (writes go on with one copy)
     scenario: viewing-history-year-acks-all
-    description: The same year with acks=all. Nothing acknowledged is lost, and a bad roll-out costs more than all failures did.
+    description: The same year with acks=all. Nothing acknowledged is lost, and producers write around partitions that lack replicas.
     duration: 8760 h
     replications: 200
     seed: 1
@@ -1707,11 +1711,12 @@ scenarios:
     expect:
       # What is acknowledged is on two copies at least; three are destroyed at once in one of 300 years.
       - durability.acked.nines >= 8
-      # Half a roll-out a year, two thirds of which hit brokers that share partitions: an eighth of the
-      # 960 are on one of two, a hundredth on both. 25 min of a hundredth of 600,000/s are 1e7, and at
-      # most a quarter of all while buffers are full: 2e8. Of 1.9e13 that is 4.9 to 6.3 nines.
-      - durability.end_to_end.nines >= 4.4
-      - durability.end_to_end.nines <= 6.5
+      # Half a roll-out a year stops two brokers, which share a hundredth of the partitions on average.
+      # Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 a year, or half of that at
+      # night. At most 0.09 zone outages a year drop all records for 30 s at 1M/s: 3e6. Of 1.9e13 records
+      # that is 6.8 to 9.1 nines.
+      - durability.end_to_end.nines >= 6.8
+      - durability.end_to_end.nines <= 9.1
 
 - scenario: zones-lost-over-years
   source: scenarios/durability/zones-lost-over-years.yaml
