@@ -86,7 +86,11 @@ func clusterParts(q *plan.Question, b *plan.Broker, c *scenarios.Cluster) (sente
 		if moving := d.Growing(b, n, more); moving.Time != scenarios.Forever {
 			moved = "their data is there " + moveWords(moving)
 		}
-		brokers.say("%d more: %s, %+.0f %%; %s; %s", more, times(after.Carries()), 100*(after.Carries()/carried.Carries()-1), lastsWords(after.Carries(), q.Growth), moved)
+		gain := ""
+		if carried.Carries() > 0 { // disks too small for the active segments carry nothing
+			gain = fmt.Sprintf(", %+.0f %%", 100*(after.Carries()/carried.Carries()-1))
+		}
+		brokers.say("%d more: %s%s; %s; %s", more, times(after.Carries()), gain, lastsWords(after.Carries(), q.Growth), moved)
 	}
 	breaks := plan.Breaking(uses)
 	brokers.say("without them %s runs out at %s", bindingWords(&breaks), times(breaks.Breaks()))
