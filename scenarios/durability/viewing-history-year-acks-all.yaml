@@ -19,7 +19,7 @@
 #
 # Try
 #   * kafkasim compare viewing-history-year viewing-history-year-acks-all
-#   * --set producers.playback.keys.count=1000000   (records must wait for their partition)
+#   * --set producers.playback.partitioner=default   (records also go to partitions that lack replicas)
 #   * --set topics.playback.config.min.insync.replicas=1   (writes go on with one copy)
 scenario: viewing-history-year-acks-all
 description: The same year with acks=all. Nothing acknowledged is lost, and producers write around partitions that lack replicas.

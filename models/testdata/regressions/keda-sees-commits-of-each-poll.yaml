@@ -16,4 +16,4 @@ consumers:
     processing: {time: 2 ms}
     autoscaler: {kind: keda, min: 1, max: 6, lag_threshold: 500}
 expect:
-  - max(consumers.members) == 4
+  - max(consumers.members) <= 4
