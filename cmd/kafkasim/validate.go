@@ -105,10 +105,7 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 		if asJSON {
 			continue
 		}
-		words := scenarios.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings)))
-		if _, is := terminal(s.stdout.to); is { // scripts and editors get one line per message
-			words = wrapMessages(words, s.width())
-		}
+		words := s.wrapOnTerminal(scenarios.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
 		if v.Valid {
 			words += name + ": valid\n" + podLines(spec)
 		}
@@ -122,6 +119,14 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 		}
 	}
 	return ended(code)
+}
+
+// wrapOnTerminal wraps rendered problems for people. Scripts and editors get one line per message.
+func (s *session) wrapOnTerminal(text string) string {
+	if _, is := terminal(s.stdout.to); !is {
+		return text
+	}
+	return wrapMessages(text, s.width())
 }
 
 // wrapMessages breaks the messages of rendered problems between words and indents their continuation lines, so that
