@@ -56,7 +56,7 @@ func TestGeneratedPairs(t *testing.T) {
 func TestGeneratedScenarios(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	for model, count := range map[string]int{"batch": effort.Choose(0, 20, 900), "flow": effort.Choose(0, 6, 200)} {
+	for model, count := range map[string]int{"batch": effort.Choose(0, 20, 1500), "flow": effort.Choose(0, 6, 200)} {
 		search := newSearch(t, model)
 		for seed := range count {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
