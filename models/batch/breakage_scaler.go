@@ -58,7 +58,7 @@ func (s *scaling) look(w *world, now sim.Time) {
 	s.plan(w)
 }
 
-// ask wants so many pods from now on. Whoever is frozen hears of it when it goes on.
+// ask sets the number of pods. A paused member reacts when it resumes.
 func (s *scaling) ask(w *world, now sim.Time, pods int) {
 	g := &w.plan.spec.Groups[s.group]
 	pods = min(pods, g.MostPods())

@@ -32,7 +32,7 @@ type budget struct {
 type carrier struct {
 	credit
 	hosts     []int32 // its partitions; may include some that have moved away
-	returning bool    // it is catching up after a fault, and so is nobody's first choice as a leader
+	returning bool    // it is catching up after a fault, so it is not preferred as a leader
 	usual     traffic // of its in-sync replicas, in bytes/s
 	throttle  float64
 	dirty     float64 // bytes that it has fetched faster than its disk could write them
