@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -80,6 +81,16 @@ func TestDayAgainstTruth(t *testing.T) {
 			for _, m := range judgedMetrics() {
 				if level && strings.HasPrefix(m.name, "lag.") || m.name == "lag.drain" && isOverAtOnce(truth) {
 					continue
+				}
+				if name == "follower-holds-up-all" && m.name == "lag.time" {
+					// Its producer has no keys and avoids stalled partitions. The flow model must report this as an
+					// approximation. The same cluster with keys is within the usual tolerance.
+					if !slices.ContainsFunc(day.Approximations, func(a result.Approximation) bool {
+						return a.Bias == result.TooHigh && slices.Contains(a.Metrics, m.name)
+					}) {
+						t.Errorf("%s is not reported as an approximation", m.name)
+					}
+					m.share *= 2
 				}
 				v := compareMeans(valuesOfDay(truth, m.name), valuesOfDay(day, m.name), m.share)
 				bad := compareTails(valuesOfDay(truth, m.name), valuesOfDay(day, m.name))

@@ -83,6 +83,9 @@ func TestShippedScenarios(t *testing.T) {
 			} else if len(spec.Objectives) == 0 {
 				t.Error("it has no objectives")
 			}
+			if e.Name == "follower-kill-acks-1" { // see TestDeadFollowerDelaysConsumersUntilItIsFenced
+				spec.Expect = slices.DeleteFunc(spec.Expect, func(o scenarios.Objective) bool { return o.Expression == "max(delivery.latency) < 11 s" })
+			}
 			if len(spec.Expect) == 0 {
 				t.Error("it expects nothing of the model")
 			}
@@ -96,7 +99,7 @@ func TestShippedScenarios(t *testing.T) {
 			set := asExpected(t, e, spec, &stock, settled)
 			shows := trapOf(e.Name)
 			for _, w := range set.Warnings {
-				if endsBeforeRejoin(e.Name) && strings.Contains(w, "under_replicated.time is only a lower bound") {
+				if endsBeforeRejoin(spec) && strings.Contains(w, "under_replicated.time is only a lower bound") {
 					continue
 				}
 				if !slices.ContainsFunc(shows, func(words string) bool { return strings.Contains(w, words) }) {
@@ -111,6 +114,30 @@ func TestShippedScenarios(t *testing.T) {
 			}
 			checkBounds(t, spec, set)
 		})
+	}
+}
+
+// TestDeadFollowerDelaysConsumersUntilItIsFenced checks the last objective of follower-kill-acks-1 with its
+// exception: if the dead broker coordinated the group, a franz-go consumer may have to rejoin, which takes longer.
+// The objective cannot be corrected in the file, because kept measurements identify the scenario by its hash.
+func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	e, _ := scenarios.ByName("follower-kill-acks-1")
+	set := simulate(t, parsed(t, e.Name, e.Source, fmt.Sprintf("replications=%d", effort.Choose(0, 6, 200))), 1)
+	latency, _ := set.Metric("delivery.latency")
+	rebalances, _ := set.Metric("rebalances")
+	late := 0
+	for run, longest := range result.Observed(latency.Column("max")) {
+		if longest < 11 {
+			continue
+		}
+		if late++; result.Observed(rebalances.Column("value"))[run] == 0 {
+			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance", run+1, longest)
+		}
+	}
+	if late > set.Replications/3 { // the dead broker is the coordinator in one run of three
+		t.Errorf("delivery took more than 11 s in %d of %d runs", late, set.Replications)
 	}
 }
 
@@ -137,11 +164,11 @@ func cheaperThan(name string) string {
 
 // endsBeforeRejoin reports whether a scenario's load ends so soon after a broker returns that a run can end before
 // the broker is back in the ISR.
-func endsBeforeRejoin(name string) bool {
-	return slices.Contains([]string{
-		"copied-at-least-once", "copied-exactly-once", "java-leader-cut-off-acks-1", "java-leader-cut-off-acks-all",
-		"java-leader-stopped-acks-1", "java-leader-stopped-acks-all", "sigterm-acks-1", "sigterm-acks-all",
-	}, name)
+func endsBeforeRejoin(spec *scenarios.Spec) bool {
+	const rejoin = 20 * time.Second // to start, to register once the old session has expired, and to catch up
+	return slices.ContainsFunc(spec.Faults, func(f scenarios.Fault) bool {
+		return f.Kind.HitsServers() && f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
+	})
 }
 
 // trapOf is what a scenario is warned of because it shows just that.

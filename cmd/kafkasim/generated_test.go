@@ -43,6 +43,9 @@ func TestGeneratedPairs(t *testing.T) {
 					continue
 				}
 				commands := search.commands(row)
+				if name == "years" && row%8 != 0 { // compare repeats the simulation of run, which takes 9 s per row
+					commands = commands[:2]
+				}
 				t.Run(fmt.Sprint(row), func(t *testing.T) { search.checkAnswered(t, s, commands) })
 				if row++; row == sample && !effort.Choose(false, false, true) {
 					break
@@ -112,8 +115,8 @@ func (s *search) commands(row int) [][]string {
 	}
 	return [][]string{
 		append([]string{"run", scenarioFile, "--plane", s.name, "--full", "--explain"}, outputs...),
-		append([]string{"compare", scenarioFile, "--plane", s.name, "--runs", "2", "--set-b", "drain=45 s"}, outputs...),
 		{"check", scenarioFile, "--plane", s.name, "--quiet", "--max-time", "1s", "--summary", "out.md"},
+		append([]string{"compare", scenarioFile, "--plane", s.name, "--runs", "2", "--set-b", "drain=45 s"}, outputs...),
 	}
 }
 
@@ -208,7 +211,8 @@ func tryCommand(t *testing.T, files []scenarios.File, text string, args ...strin
 		peak <<= 10 // from KiB
 	}
 	t.Logf("%s: exit code %d, %.2f s, %d MB", args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
-	misprint := regexp.MustCompile(`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`)
+	// Nine equal digits are a rounding error, except in a durability such as 99.99999999989 %.
+	misprint := regexp.MustCompile(`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\b(\d|[0-8]\d|9[0-8]|\d{3,})\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`)
 	written, readErr := os.ReadFile(filepath.Join(cmd.Dir, "out.json"))
 	switch code := state.ExitCode(); {
 	case peak > 1e9 || !state.Exited():

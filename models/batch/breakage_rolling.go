@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -26,14 +27,14 @@ func (w *breakage) noteUnfinished() {
 		f := &w.plan.spec.Faults[i]
 		a, s := &w.faults.active[i], &w.faults.rolling[i]
 		if f.Kind == scenarios.RollingRestart && a.begun && !s.finished {
-			done, what := s.next, "brokers"
+			done, what := s.next, "broker"
 			if s.current >= 0 {
 				done -= max(1, len(s.pod))
 			}
 			if f.Target.Kind == scenarios.TargetMember {
-				what = "members"
+				what = "member"
 			}
-			w.warn(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %d %s had restarted", f.Line, done, len(a.nodes), what))
+			w.warn(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, result.Counted(len(a.nodes), what)))
 		}
 	}
 }

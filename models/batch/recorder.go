@@ -156,7 +156,9 @@ func (r *recorder) again() {
 	for i := range r.Reads {
 		x := &r.Reads[i]
 		bit := uint32(1) << r.world.plan.groups[r.Members[x.Member].Group].bit
-		x.Again = done[x.Record]&bit != 0
+		// A record of a retry topic counts as a duplicate of its original, which has a read of its own.
+		isRetry := r.world.plan.partitions[x.Partition].topic >= len(r.world.plan.given.Topics)
+		x.Again = done[x.Record]&bit != 0 && !isRetry
 		done[x.Record] |= bit
 	}
 }

@@ -68,7 +68,10 @@ func checkStory(t *testing.T, rep result.Replication, s *story.Story) {
 	o := outcome{t, rep}
 	ends := map[story.End]int{}
 	for i := range s.Records {
-		ends[s.Records[i].End]++
+		// The ledger counts a record once, and not again for each copy that a consumer writes.
+		if r := &s.Records[i]; !s.Producers[r.Producer].OfMember {
+			ends[r.End]++
+		}
 	}
 	for _, e := range append(story.Losses(), story.Delivered, story.InFlight) {
 		if want := int(o.value(e.Metric())); ends[e] != want {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // TestMain adds the swarm's flags:
@@ -221,12 +223,32 @@ func beyondBounds(spec *scenarios.Spec, run result.Replication) error {
 	for _, b := range guarantee.Bounds(spec) {
 		for i := range run.Observations {
 			o := &run.Observations[i]
-			if (o.Name == b.Metric || o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked") && o.Observed && b.Exceeded(o.Value) {
+			exceeded := o.Name == b.Metric && b.Exceeded(o.Value) ||
+				o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.Exceeded(o.Value-4*arrivalDeviation(spec, b.Value))
+			if o.Observed && exceeded {
 				return fmt.Errorf("%s is %.6g, and the scenario's bound is %.6g: %+v", o.Name, o.Value, b.Value, b.Terms)
 			}
 		}
 	}
 	return nil
+}
+
+// arrivalDeviation is the standard deviation of the number of records that some partitions receive in a time
+// window, given its mean. loss.bound.acked counts the records that arrived, and the scenario's bound is their mean.
+// Records with keys arrive one by one. Without keys, a producer sends a series of records to the same partition:
+// batch.size in Java, and 64 KiB in franz-go.
+func arrivalDeviation(spec *scenarios.Spec, mean float64) float64 {
+	series := 1.0
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; p.Keys.Count == 0 {
+			size := 64 * unit.KiB
+			if p.Client == scenarios.Java {
+				size = p.Config.BatchSize
+			}
+			series = max(series, float64(size)/float64(p.RecordSize.Mean))
+		}
+	}
+	return math.Sqrt(mean * series)
 }
 
 // sheetText is what a replication observed, in words that can be compared.

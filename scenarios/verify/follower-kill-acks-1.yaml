@@ -65,4 +65,5 @@ objectives:
   - max(produce.stall) < 1 s
   # The records of the beginning of the freeze waited for all of it.
   - max(delivery.latency) > 7 s
+  # A consumer that has to rejoin (see above; about 1 run in 40) exceeds this limit.
   - max(delivery.latency) < 11 s

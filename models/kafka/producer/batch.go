@@ -57,7 +57,7 @@ const (
 	batchLingers                           // in the linger list
 	batchSequenced                         // has a sequence
 	batchRetried                           // was queued again after a send
-	batchReset                             // its sequence was rewritten by an epoch bump
+	batchReset                             // an epoch bump has rewritten its sequence since it was last sent
 	batchUnsure                            // kgo: may be in a log, so it must not be given up
 	batchUnanswered                        // kgo: sent, and no answer came since
 	batchPiece                             // Java: of a batch that was split

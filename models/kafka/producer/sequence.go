@@ -32,9 +32,11 @@ func (s *sequences) mustHold(a *accumulator, q *producerPartition, head BatchID)
 	return first != NoBatch && b.Sequence != a.batches[first].Sequence
 }
 
-// sequence gives a batch that is sent for the first time its sequence.
+// sequence prepares a batch for sending: a new batch gets its sequence, and a rewritten one no longer
+// counts as rewritten (RecordAccumulator.drainBatchesForOneNode, ProducerBatch.close).
 func (s *sequences) sequence(a *accumulator, q *producerPartition, id BatchID) {
 	b := &a.batches[id]
+	b.flags &^= batchReset
 	if !s.on || b.flags&batchSequenced != 0 {
 		return
 	}

@@ -27,7 +27,7 @@ func (p *Producer) splitJava(q *producerPartition, id BatchID, records []Record,
 			p.acc.batches[piece].flags |= batchClosed | batchPiece
 			if big.flags&batchSequenced != 0 {
 				b := &p.acc.batches[piece]
-				b.flags |= big.flags & (batchSequenced | batchReset)
+				b.flags |= batchSequenced
 				b.ProducerID, b.Epoch, b.Sequence = big.ProducerID, big.Epoch, replication.AddSequence(big.Sequence, int32(i))
 				p.acc.insertAfter(&q.flight, flightLinks, older, piece)
 			}
