@@ -60,11 +60,17 @@ func (d *day) breakages(full []breakage, draws *rng.Stream) (all []breakage, war
 		}
 	}
 	slices.SortStableFunc(faults, func(a, b int) int { return int(spec.Faults[a].At - spec.Faults[b].At) })
-	for _, i := range faults {
+	for _, group := range groupSimultaneous(spec, faults) {
+		i := group[0]
 		f := &spec.Faults[i]
 		at := sim.Time(f.At)
 		c.at(at)
-		brokers := c.named(&f.Target, all, at, draws)
+		var brokers []kafka.BrokerID
+		for _, k := range group {
+			brokers = append(brokers, c.named(&spec.Faults[k].Target, all, at, draws)...)
+		}
+		slices.Sort(brokers)
+		brokers = slices.Compact(brokers)
 		if len(brokers) == 0 && f.Target.Kind == scenarios.TargetRack {
 			continue // controllers stand alone in it, and a day has incidents of brokers only
 		}
@@ -91,6 +97,39 @@ func (d *day) breakages(full []breakage, draws *rng.Stream) (all []breakage, war
 	slices.SortStableFunc(all, func(a, b breakage) int { return int(a.at - b.at) })
 	c.loseQuorum(spec, all)
 	return all, warnings
+}
+
+// manyBrokers is the number of simultaneous faults from which their brokers count as interchangeable. Sampling them
+// separately takes one partition for each combination of brokers: hundreds when a whole cluster fails.
+const manyBrokers = 6
+
+// groupSimultaneous groups the indexes of faults that do the same to many brokers at the same time. Every other
+// fault is a group of its own.
+func groupSimultaneous(spec *scenarios.Spec, faults []int) (groups [][]int) {
+	grouped := map[int]bool{}
+	for n, i := range faults {
+		if grouped[i] {
+			continue
+		}
+		f, group := &spec.Faults[i], []int{i}
+		for _, k := range faults[n+1:] {
+			other := &spec.Faults[k]
+			if other.At != f.At || f.Target.Kind != scenarios.TargetBroker || f.Kind == scenarios.ReplaceBroker || f.Kind == scenarios.RollingRestart {
+				break
+			}
+			if other.Kind == f.Kind && other.Duration == f.Duration && other.Target.Kind == f.Target.Kind && other.Target.Cluster == f.Target.Cluster {
+				group = append(group, k)
+			}
+		}
+		if len(group) < manyBrokers {
+			group = group[:1]
+		}
+		for _, k := range group {
+			grouped[k] = true
+		}
+		groups = append(groups, group)
+	}
+	return groups
 }
 
 // skipped is the warning for fault i, whose target is down.

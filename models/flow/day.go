@@ -46,6 +46,8 @@ type day struct {
 	work       tally.Operations
 	warnings   []string
 	scraper    *scraper // nil: nobody scrapes
+
+	leaderless, underMinISR, unavailable countedUntil
 }
 
 // lostRecords are what incidents did to a producer's records, and how many acknowledged ones they can cost at most.
@@ -212,9 +214,9 @@ func (d *day) suffer(at sim.Time, class *hitClass, o *price.Outcome, elsewhere t
 		*x.lasts = min(*x.lasts, max(0, ends.Sub(at)-x.after)) // what is for good is counted while there is load
 	}
 	o.Writes.To = min(o.Writes.To, last.Sub(at)+1) // and records wait beyond the end
-	t.Leaderless += times(o.Leaderless, n)
-	t.UnderMinISR += times(o.UnderMinISR, n)
-	t.Unavailable += times(o.Unavailable, n)
+	t.Leaderless += times(o.Leaderless, n) - d.leaderless.overlap(class.partitions, at, o.Leaderless)
+	t.UnderMinISR += times(o.UnderMinISR, n) - d.underMinISR.overlap(class.partitions, at.Add(o.Shrunk), o.UnderMinISR)
+	t.Unavailable += times(o.Unavailable, n) - d.unavailable.overlap(class.partitions, at, o.Unavailable)
 	if o.Failover > 0 {
 		t.Failover.Add(int64(o.Failover), uint64(len(class.partitions)))
 	}

@@ -7,16 +7,21 @@ import (
 )
 
 // overload is part of each warning that a simulated time does without what an overload costs.
-const overload = " get more than their "
+const overload, overloadOfOne = " get more than their ", "1 broker gets more than its "
 
 // OverloadWarning begins the warning that brokers get more than a resource of theirs can do, which a
 // day does not simulate.
 func OverloadWarning(brokers int, resource string) string {
+	if brokers == 1 {
+		return overloadOfOne + resource + " can do"
+	}
 	return fmt.Sprintf("%d brokers%s%s can do", brokers, overload, resource)
 }
 
 // IsOverload finds what OverloadWarning has begun.
-func IsOverload(warning string) bool { return strings.Contains(warning, overload) }
+func IsOverload(warning string) bool {
+	return strings.Contains(warning, overload) || strings.Contains(warning, overloadOfOne)
+}
 
 // Overloaded reports whether a Set has such a warning.
 func (s *Set) Overloaded() bool { return slices.ContainsFunc(s.Warnings, IsOverload) }
