@@ -167,7 +167,8 @@ func cheaperThan(name string) string {
 func endsBeforeRejoin(spec *scenarios.Spec) bool {
 	const rejoin = 20 * time.Second // to start, to register once the old session has expired, and to catch up
 	return slices.ContainsFunc(spec.Faults, func(f scenarios.Fault) bool {
-		return f.Kind.HitsServers() && f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
+		returnsLate := f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
+		return f.Kind.HitsServers() && (returnsLate || f.Process != nil) // a random fault can come at any time
 	})
 }
 
