@@ -31,7 +31,7 @@ func Cause(s *story.Story, metric string) *result.Cause {
 	for _, r := range told.Rules {
 		c.Rules = append(c.Rules, result.Rule(r))
 	}
-	c.Cures = AsCures(told.Cures)
+	c.Cures, c.Topics = AsCures(told.Cures), topicsOf(s, metric)
 	return c
 }
 

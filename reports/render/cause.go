@@ -52,6 +52,9 @@ func causeBlocks(set *result.Set) []block {
 		if cure.Gain != "" {
 			words += " (" + cure.Gain + ")"
 		}
+		if remaining := remainingInWords(set, &cure); remaining != "" {
+			words += ". Still lost: " + remaining
+		}
 		words += ". Trade-off: " + cure.Price + "."
 		if len(cure.Set) > 0 {
 			words += " Try: " + strings.Join(cure.Flags(), " ")

@@ -136,7 +136,7 @@ func lostInWords(set *result.Set) []statement {
 		if m.Mean == 1 {
 			what = l.one
 		}
-		words := rough(m.Mean, "records") + " " + aRunOf(set, what) + " (" + rough(m.Mean/generated.Mean, "ratio") + ")"
+		words := rough(m.Mean, "records") + " " + aRunOf(set, what) + " (" + rough(m.Mean/generated.Mean, "ratio") + ")" + inTopics(set, l.metric)
 		if set.Replications > 1 {
 			words += fmt.Sprintf(", in %s of %s", result.Number(float64(runsWith(m))), result.Counted(set.Replications, "run"))
 		}
@@ -362,8 +362,7 @@ func costInWords(set *result.Set) []statement {
 	return []statement{{lead: "Cost", words: words}}
 }
 
-// causeInWords says why, and what was tried and helps, at which price: what costs nothing, and what
-// costs machines. Where nobody has looked into a run it says what such losses come from.
+// causeInWords gives the cause and the tested fixes. Where nobody has looked into a run it says what such losses come from.
 func causeInWords(set *result.Set) []statement {
 	c := set.Cause
 	if c == nil {
@@ -373,31 +372,10 @@ func causeInWords(set *result.Set) []statement {
 	if c.Why != "" {
 		all = []statement{{lead: "Why", words: c.Why}}
 	}
-	cures := curesOf(set)
-	for i := range cures {
-		cure := &cures[i]
-		if i > 0 && cure.Machines == cures[i-1].Machines {
-			continue // the best of each kind stands first
-		}
-		setting, _, _ := strings.Cut(cure.Setting, ": ")
-		if cure.Gain != "" {
-			setting += ": " + cure.Gain
-		}
-		all = append(all, statement{"Fix", setting, good}, statement{lead: "Trade-off", words: cure.Price})
-		for _, flag := range cure.Flags() {
-			all = append(all, statement{lead: tryLead, words: flag})
-		}
+	if len(all) > 0 {
+		all[0].words += topicsOfCause(set)
 	}
-	return all
-}
-
-// curesOf are what helps. Of an incident of years only those that were tried are: what prevents one incident may cost
-// more in others.
-func curesOf(set *result.Set) []result.Cure {
-	if set.Plane != "years" {
-		return set.Cause.Cures
-	}
-	return slices.DeleteFunc(slices.Clone(set.Cause.Cures), func(c result.Cure) bool { return c.Gain == "" })
+	return append(all, fixesInWords(set)...)
 }
 
 // usualCause is what the worst kind of loss that there was comes from.

@@ -15,6 +15,7 @@ type Cause struct {
 	Where    string        // in that run, where it is told of an incident alone; "": of the whole run
 	Title    string        // what happened, a sentence
 	Why      string        // in a few words, to stand in a line
+	Topics   []string      // for a loss, the topics that Why applies to; empty if they are not known
 	Machines []Machine
 	Steps    []Moment // in the order of time
 	Rules    []Rule
@@ -47,6 +48,16 @@ type Cure struct {
 	Set      []string `json:"set"`                // PATH=VALUE, for --set; none where a scenario cannot say it
 	Gain     string   `json:"gain,omitempty"`     // what came of it when it was simulated, in words
 	Machines bool     `json:"machines,omitempty"` // it takes further machines, or copies of the data
+	// Step numbers the changes that were tested together, from 1. Set includes the flags of the earlier
+	// steps, and Gain is relative to the previous step. It is 0 if the change was not tested this way.
+	Step   int     `json:"step,omitempty"`
+	Effect *Effect `json:"effect,omitempty"` // the figures behind Gain
+}
+
+// Headline is the change without the explanation that follows it in Setting.
+func (c *Cure) Headline() string {
+	headline, _, _ := strings.Cut(c.Setting, ": ")
+	return headline
 }
 
 // Flags are its --set flags, as a shell takes them.
@@ -85,6 +96,7 @@ type (
 		Where    string       `json:"where,omitempty"`
 		Title    string       `json:"title"`
 		Why      string       `json:"why"`
+		Topics   []string     `json:"topics,omitempty"`
 		Machines []Machine    `json:"machines"`
 		Steps    []fileMoment `json:"steps"`
 		Rules    []Rule       `json:"rules"`
@@ -101,7 +113,7 @@ func (c *Cause) file() *fileCause {
 		return nil
 	}
 	f := &fileCause{
-		Metric: c.Metric, Run: c.Run, At: Figure(c.At.Seconds()), Where: c.Where, Title: c.Title, Why: c.Why,
+		Metric: c.Metric, Run: c.Run, At: Figure(c.At.Seconds()), Where: c.Where, Title: c.Title, Why: c.Why, Topics: c.Topics,
 		Machines: listed(c.Machines), Steps: []fileMoment{}, Rules: listed(c.Rules), Cures: listed(c.Cures),
 	}
 	for _, s := range c.Steps {
@@ -123,7 +135,7 @@ func (f *fileSet) cause(p *problems) *Cause {
 		p.addf("cause: it is told of run %d of %d", in.Run, f.Replications)
 	}
 	c := &Cause{
-		Metric: in.Metric, Run: in.Run, At: duration(in.At), Where: in.Where, Title: in.Title, Why: in.Why,
+		Metric: in.Metric, Run: in.Run, At: duration(in.At), Where: in.Where, Title: in.Title, Why: in.Why, Topics: in.Topics,
 		Machines: in.Machines, Rules: in.Rules, Cures: in.Cures,
 	}
 	for _, s := range in.Steps {

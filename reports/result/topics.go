@@ -1,0 +1,55 @@
+package result
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// LabelValue returns the value of a label in a metric's name, and whether the name has that label.
+func LabelValue(name, key string) (string, bool) {
+	_, labels := SplitName(name)
+	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
+		if value, found := strings.CutPrefix(pair, key+"="); found {
+			return value, true
+		}
+	}
+	return "", false
+}
+
+// TopicsWith returns the topics in which a count was above zero in any of the results, ordered by
+// the sum of its means, the largest first.
+func TopicsWith(metric string, sets ...*Set) []string {
+	var topics []string
+	sums := map[string]float64{}
+	for _, set := range sets {
+		all := set.Labelled(metric)
+		for i := range all {
+			if topic, found := LabelValue(all[i].Name, "topic"); found && all[i].Mean > 0 {
+				if sums[topic] == 0 {
+					topics = append(topics, topic)
+				}
+				sums[topic] += all[i].Mean
+			}
+		}
+	}
+	slices.SortStableFunc(topics, func(a, b string) int { return cmp.Compare(sums[b], sums[a]) })
+	return topics
+}
+
+// Named lists names after their noun, as in "topic a", "topics a and b" or "topics a, b, c and 27
+// others". It returns "" for no names.
+func Named(noun string, names []string) string {
+	const shown = 3
+	switch n := len(names); {
+	case n == 0:
+		return ""
+	case n == 1:
+		return noun + " " + names[0]
+	case n > shown+1:
+		return noun + "s " + strings.Join(names[:shown], ", ") + " and " + strconv.Itoa(n-shown) + " others"
+	default:
+		return noun + "s " + strings.Join(names[:n-1], ", ") + " and " + names[n-1]
+	}
+}
