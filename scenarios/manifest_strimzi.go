@@ -38,6 +38,10 @@ func (r *reader) clusterFrom(cluster *node, name string) {
 	pools, of := poolsOf(found, kafka)
 	r.wholeReplicas(append(pools, kafka.below("spec", "kafka")))
 	m.pools(pools, kafka)
+	if r.strimziNames == nil {
+		r.strimziNames = map[string]*StrimziNames{}
+	}
+	r.strimziNames[name] = strimziNames(kafka, pools)
 	r.without(m, from)
 	merged := cluster.beside(m.entries)
 	if zookeeper := kafka.zookeeper(); zookeeper != nil && zookeeper.kind == scalarNode {

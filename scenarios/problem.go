@@ -101,6 +101,7 @@ type reader struct {
 
 	ignored         []ignoredSetting
 	compactedTopics []compactedTopic
+	strimziNames    map[string]*StrimziNames // by the scenario's name of the cluster
 }
 
 // A saying is what is said of a place, whatever names are in it.

@@ -42,7 +42,7 @@ func (s *resolver) clusters() {
 
 func (s *resolver) cluster(name string, v *value[fileCluster]) Cluster {
 	f := &v.is
-	c := Cluster{Name: name, Version: f.kafka.or(V43)}
+	c := Cluster{Name: name, Version: f.kafka.or(V43), Strimzi: s.strimziNames[name]}
 	s.warnOfVersion(&f.kafka)
 	c.ELR = f.features.is.eligible(c.Version)
 	if !s.tooMany() {

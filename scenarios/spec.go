@@ -79,6 +79,7 @@ type Cluster struct {
 	Others          []Setting        `json:"-"`          // what stands beside them: it became keys, or changes no answer
 	Added           int              `json:",omitempty"` // how many of the last Brokers come with add_brokers
 	Operator        *operator.Config `json:",omitempty"` // nil: nobody watches it
+	Strimzi         *StrimziNames    `json:"-"`          // nil: the cluster is not read from manifests
 }
 
 // Version is a Kafka release line.

@@ -78,18 +78,40 @@ func (e *Exposition) Series(f *Family) []Series {
 // ClusterName is what labels call a cluster.
 func ClusterName(c *scenarios.Cluster) string { return cmp.Or(c.Name, "main") }
 
-// pod is the name that Strimzi gives a node of a pool that is called kafka.
+// strimziName is the name of a cluster's Kafka resource.
+func strimziName(c *scenarios.Cluster) string {
+	if c.Strimzi != nil && c.Strimzi.Cluster != "" {
+		return c.Strimzi.Cluster
+	}
+	return ClusterName(c)
+}
+
+// pod is the name that Strimzi gives a node: CLUSTER-POOL-ID.
 func (e *Exposition) pod(node int) string {
 	n := &e.Nodes[node]
-	return fmt.Sprintf("%s-kafka-%d", ClusterName(&e.Spec.Clusters[n.Cluster]), n.ID)
+	c := &e.Spec.Clusters[n.Cluster]
+	pod := c.Pod(n.ID, n.Broker)
+	return fmt.Sprintf("%s-%s-%d", strimziName(c), pod.Pool, pod.NodeID)
+}
+
+// claim is the name of a broker's first PersistentVolumeClaim.
+func (e *Exposition) claim(broker int) string {
+	n := &e.Nodes[broker]
+	if volume := e.Spec.Clusters[n.Cluster].Pod(n.ID, true).Volume; volume != "" {
+		return "data-" + volume + "-" + e.pod(broker)
+	}
+	return "data-" + e.pod(broker)
 }
 
 // target are the labels of who exposes a row: Prometheus' own, those of its operator, and those of Strimzi's PodMonitor.
 // Strimzi has its exporters listen on port 9404.
 func (e *Exposition) target(job string, r *row) []scenarios.Label {
-	cluster := ClusterName(&e.Spec.Clusters[r.cluster])
-	pod := cluster + "-" + job
-	part := pod
+	c := &e.Spec.Clusters[r.cluster]
+	part, namespace := strimziName(c)+"-"+job, "kafka"
+	if c.Strimzi != nil {
+		namespace = cmp.Or(c.Strimzi.Namespace, namespace)
+	}
+	pod := part
 	if r.node != exporter {
 		pod = e.pod(r.node)
 	}
@@ -98,10 +120,20 @@ func (e *Exposition) target(job string, r *row) []scenarios.Label {
 		{Name: "instance", Value: pod + ":9404"},
 		{Name: "pod", Value: pod},
 		{Name: "kubernetes_pod_name", Value: pod},
-		{Name: "namespace", Value: "kafka"},
-		{Name: "cluster", Value: cluster},
-		{Name: "strimzi_io_cluster", Value: cluster},
+		{Name: "namespace", Value: namespace},
+		{Name: "cluster", Value: ClusterName(c)},
+		{Name: "strimzi_io_cluster", Value: strimziName(c)},
 		{Name: "strimzi_io_name", Value: part},
+	}
+	if r.node != exporter && job == scenarios.JobKafka {
+		n := &e.Nodes[r.node]
+		labels = append(labels,
+			scenarios.Label{Name: "strimzi_io_kind", Value: "Kafka"},
+			scenarios.Label{Name: "strimzi_io_component_type", Value: "kafka"},
+			scenarios.Label{Name: "strimzi_io_pool_name", Value: c.Pod(n.ID, n.Broker).Pool},
+			scenarios.Label{Name: "strimzi_io_broker_role", Value: strconv.FormatBool(n.Broker)},
+			scenarios.Label{Name: "strimzi_io_controller_role", Value: strconv.FormatBool(n.Controller)},
+		)
 	}
 	return append(labels, e.Spec.Scrape.Labels...)
 }

@@ -222,7 +222,7 @@ func (e *Exposition) logDirs() []row {
 }
 
 func (e *Exposition) volumes() []row {
-	return e.disksAs(func(b int) string { return "data-" + e.pod(b) })
+	return e.disksAs(e.claim)
 }
 
 // ofSized has what follows from the size of a volume and the bytes on it, for those whose size the scenario says.
