@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,23 +70,30 @@ func checkAlertsSupported(spec *scenarios.Spec, asked string) error {
 		"or see how often they fire without a cause with `kafkasim alerts --judge`", spec.Name)
 }
 
+// loadRules returns a scenario's rules, or the reason why they cannot be evaluated in its runs.
+func loadRules(spec *scenarios.Spec, plane string) (*alerts.Rules, error) {
+	if err := cmp.Or(checkAlertsSupported(spec, plane), scrape.Affordable(spec)); err != nil {
+		return nil, err
+	}
+	rules, problems := alerts.Read(spec.Alerts)
+	switch {
+	case len(problems) > 0:
+		return nil, problems[0]
+	case rules.Alerting() == 0:
+		return nil, fmt.Errorf("scenario %s: its rules only record; name the file with those that alert too", spec.Name)
+	}
+	return rules, nil
+}
+
 // withAlerts evaluates a scenario's rules in each of its runs.
 func withAlerts(simulate models.Simulator) models.Simulator {
 	return func(ctx context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
 		if len(spec.Alerts) == 0 {
 			return simulate(ctx, spec, options)
 		}
-		if err := checkAlertsSupported(spec, options.Plane); err != nil {
+		rules, err := loadRules(spec, options.Plane)
+		if err != nil {
 			return nil, usage(err)
-		}
-		rules, problems := alerts.Read(spec.Alerts)
-		switch err := scrape.Affordable(spec); {
-		case err != nil:
-			return nil, usage(err)
-		case len(problems) > 0:
-			return nil, usage(problems[0])
-		case rules.Alerting() == 0:
-			return nil, usage(fmt.Errorf("scenario %s: its rules only record; name the file with those that alert too", spec.Name))
 		}
 		options.Alerts = rules.Evaluate
 		return simulate(ctx, spec, options)

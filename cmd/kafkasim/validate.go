@@ -160,6 +160,9 @@ func wrapMessages(text string, width int) string {
 // unrunnable is why `run` would refuse a scenario in which each part is right.
 func unrunnable(spec *scenarios.Spec) []scenarios.Problem {
 	_, err := models.ChoosePlane(spec, "auto")
+	if err == nil && len(spec.Alerts) > 0 {
+		_, err = loadRules(spec, "auto")
+	}
 	if err == nil {
 		return nil
 	}
