@@ -2,6 +2,7 @@ package alerts
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -15,13 +16,18 @@ import (
 	"github.com/kafkasim/kafkasim/reports/result/scrape"
 )
 
-// Evaluate says what the alerting rules did in a run. The only error is ctx's: a rule that cannot be evaluated says so itself.
+// Evaluate reports what the alerting rules did in a run, and which firings its faults caused. An error is
+// ctx's or that of the run without faults: a rule that cannot be evaluated has its error in its Alert.
 func (r *Rules) Evaluate(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
 	e := r.begin(newStore(run, scrape.Epoch, scrape.Past))
 	if err := e.run(ctx); err != nil {
 		return nil, err
 	}
-	return e.report(), nil
+	t, err := e.attribute(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return e.report(ctx, t), nil
 }
 
 // An evaluation is that of all rules in one run.
@@ -29,6 +35,9 @@ type evaluation struct {
 	*Rules
 	*prometheus
 	works []*work // as Rules.all
+
+	feedSights map[*feed]*feedSight
+	nearest    map[string][]string // series, by the text of a selector that matches none
 }
 
 // A work is one rule's.
@@ -39,13 +48,25 @@ type work struct {
 	next     int
 	pen      *pen // nil: nobody reads what it writes
 	failure  string
+	// streamLabels separate its alerts into streams. They include those that objectives name.
+	streamLabels []string
 	state
 }
 
 func (r *Rules) begin(s *store) *evaluation {
-	e := &evaluation{Rules: r, prometheus: newPrometheus(s)}
+	e := &evaluation{Rules: r, prometheus: newPrometheus(s), feedSights: map[*feed]*feedSight{}, nearest: map[string][]string{}}
+	s.recorded = r.recording.rules
+	usual, judged := scrape.StreamLabels(s.exposition.Spec), map[string][]string{}
+	for _, o := range s.exposition.Spec.Objectives {
+		for i := 0; o.Alert != nil && i < len(o.Alert.Labels); i++ {
+			if name := o.Alert.Labels[i].Name; !slices.Contains(usual, name) && !slices.Contains(judged[o.Alert.Rule], name) {
+				judged[o.Alert.Rule] = append(judged[o.Alert.Rule], name)
+			}
+		}
+	}
 	for _, x := range r.all {
 		w := &work{rule: x, prometheus: e.prometheus, instants: grid{s.scrapes.at(1) - x.delay.Milliseconds(), s.scrapes.step}}
+		w.streamLabels = append(slices.Clip(usual), judged[x.Alert]...)
 		if x.interval > 0 {
 			w.instants.step = x.interval.Milliseconds()
 		}
@@ -71,7 +92,7 @@ func (e *evaluation) run(ctx context.Context) error {
 			if w.Alert != "" || w.read {
 				w.advance(ctx, w.instants.from(until-w.delay.Milliseconds()))
 			}
-			if e.tangled {
+			if e.tangled || e.cached > maxCachedSamples {
 				e.forget()
 			}
 		}
@@ -84,6 +105,7 @@ func (e *evaluation) run(ctx context.Context) error {
 }
 
 // advance does the evaluations before one. Where some of them fail the others count, as in Prometheus.
+// A rule that exceeds a sample limit is not evaluated again.
 func (w *work) advance(ctx context.Context, to int) {
 	if w.next < to-1 && !w.pinned && (w.skip(ctx, to) || w.evaluate(ctx, to) == nil) {
 		return
@@ -91,7 +113,9 @@ func (w *work) advance(ctx context.Context, to int) {
 	for w.next < to && ctx.Err() == nil {
 		if err := w.evaluate(ctx, w.next+1); err != nil {
 			w.fail(err)
-			w.next++
+			if w.next++; errors.Is(err, errSampleLimit) {
+				w.next, w.active, w.failure = math.MaxInt, nil, err.Error()
+			}
 		}
 		w.forget()
 	}
@@ -127,6 +151,9 @@ func (w *work) fail(err error) {
 }
 
 func (w *work) evaluate(ctx context.Context, to int) error {
+	if err := w.checkWritten(); err != nil && w.pen != nil {
+		return err
+	}
 	a, err := w.ask(ctx, w.query, w.instants, w.next, to)
 	if err != nil {
 		return err

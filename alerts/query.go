@@ -21,11 +21,8 @@ type query struct {
 	pinned    bool          // it asks when the query starts or ends, which for a rule is each evaluation
 }
 
-// Prometheus' defaults: --query.lookback-delta, --query.max-samples.
-const (
-	lookback   = 5 * time.Minute
-	maxSamples = 50_000_000
-)
+// lookback is the default of Prometheus' --query.lookback-delta.
+const lookback = 5 * time.Minute
 
 func newQuery(text string) (*query, error) {
 	expr, err := promQL().ParseExpr(text)
@@ -34,6 +31,9 @@ func newQuery(text string) (*query, error) {
 	}
 	if t := expr.Type(); t != parser.ValueTypeVector && t != parser.ValueTypeScalar {
 		return nil, fmt.Errorf("the expression gives a %s; a rule needs an instant vector", parser.DocumentedType(t))
+	}
+	if err := checkSubqueries(expr, 0, unknownStep); err != nil {
+		return nil, err
 	}
 	q := &query{text: text, expr: expr, reach: lookback}
 	q.split()
@@ -80,6 +80,7 @@ type prometheus struct {
 	engine *promql.Engine
 	asked  map[question]promql.Matrix
 	open   []promql.Query // whose memory these are
+	cached int            // samples in asked
 }
 
 type question struct {
@@ -93,8 +94,10 @@ func (p *prometheus) forget() {
 	for _, q := range p.open {
 		q.Close()
 	}
-	p.open = p.open[:0]
-	clear(p.asked)
+	p.open, p.cached = p.open[:0], 0
+	if len(p.asked) > 0 {
+		p.asked = map[question]promql.Matrix{} // clear would take as long as the map has ever been large
+	}
 }
 
 func newPrometheus(s *store) *prometheus {
@@ -130,8 +133,8 @@ func (p *prometheus) ask(ctx context.Context, q *query, g grid, from, to int) (a
 		return a, err
 	}
 	p.open = append(p.open, asked)
-	if a.Matrix, err = asked.Exec(ctx).Matrix(); err == nil {
-		p.asked[question{q.text, g, from, to}] = a.Matrix
+	if a.Matrix, err = p.execute(ctx, asked).Matrix(); err == nil {
+		p.asked[question{q.text, g, from, to}], p.cached = a.Matrix, p.cached+a.TotalSamples()
 	}
 	return a, err
 }
@@ -154,7 +157,7 @@ func (p *prometheus) instant(ctx context.Context, text string, at time.Time) (pr
 		return nil, err
 	}
 	defer asked.Close()
-	r := asked.Exec(ctx)
+	r := p.execute(ctx, asked)
 	if s, is := r.Value.(promql.Scalar); is {
 		return promql.Vector{{T: s.T, F: s.V}}, nil
 	}

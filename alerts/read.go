@@ -28,13 +28,16 @@ type Rules struct {
 	all   []*rule // in the order of their evaluation
 	count int     // of alerting ones
 	// tangled is that a rule reads what it or a later one has written before, so that all have to go step by step.
-	tangled bool
+	tangled   bool
+	recording ruleIndex
+	feeds     map[*parser.VectorSelector]*feed
 }
 
 // A rule is one that records or alerts.
 type rule struct {
 	rulefmt.Rule
 	*query
+	index    int // in Rules.all
 	number   int // among the alerting ones, from 1
 	group    int
 	interval time.Duration // 0: the scrape's
@@ -130,12 +133,12 @@ func (r *reading) document(root *yaml.Node) {
 		r.problem(groups, "groups is a map; write a list, as in groups: [{name: kafka, rules: [...]}]")
 		return
 	}
-	var names []string
+	names := map[string]bool{}
 	for _, g := range groups.Content {
-		if name := entry(aliased(g), "name").Value; name == "" || slices.Contains(names, name) {
+		if name := entry(aliased(g), "name").Value; name == "" || names[name] {
 			r.problem(g, "a group needs a name of its own")
 		} else {
-			names = append(names, name)
+			names[name] = true
 		}
 		r.group(aliased(g))
 	}
@@ -190,9 +193,14 @@ func (r *reading) rule(n *yaml.Node, one *rule) bool {
 		r.problem(n, "%s", yamlWords(err))
 		return false
 	}
-	wrong := one.Validate(rulefmt.RuleNode{}, model.UTF8Validation, promQL())
+	// Prometheus names templates after their alert, and text/template uses that name as a format string.
+	unnamed := one.Rule
+	if unnamed.Alert != "" {
+		unnamed.Alert = "rule"
+	}
+	wrong := unnamed.Validate(rulefmt.RuleNode{}, model.UTF8Validation, promQL())
 	for i := range wrong {
-		at, words := n, wrong[i].Unwrap().Error()
+		at, words := n, strings.Replace(wrong[i].Unwrap().Error(), "template: __alert_rule:", "template line ", 1)
 		if strings.HasPrefix(words, "could not parse expression") {
 			at = entry(n, "expr")
 		}
@@ -210,47 +218,3 @@ func (r *reading) rule(n *yaml.Node, one *rule) bool {
 
 // promQL is the language as a Prometheus without feature flags has it.
 func promQL() parser.Parser { return parser.NewParser(parser.Options{}) }
-
-// order puts each group behind those whose series it reads. Prometheus evaluates groups side by side, in no order.
-func (r *Rules) order() {
-	writers := slices.DeleteFunc(slices.Clone(r.all), func(w *rule) bool {
-		return !slices.ContainsFunc(r.all, func(reader *rule) bool { return reader.reads(w) })
-	})
-	var ordered []*rule
-	begun := map[int]bool{}
-	var add func(group int)
-	add = func(group int) {
-		if begun[group] {
-			return
-		}
-		begun[group] = true
-		own := slices.DeleteFunc(slices.Clone(r.all), func(x *rule) bool { return x.group != group })
-		for _, w := range writers {
-			if slices.ContainsFunc(own, func(reader *rule) bool { return reader.reads(w) }) {
-				add(w.group)
-			}
-		}
-		ordered = append(ordered, own...)
-	}
-	for _, x := range r.all {
-		add(x.group)
-	}
-	r.all = ordered
-	for _, w := range writers {
-		w.read = true
-		r.tangled = r.tangled || slices.ContainsFunc(ordered[:slices.Index(ordered, w)+1], func(reader *rule) bool { return reader.reads(w) })
-	}
-}
-
-// reads reports whether a rule may read what another one writes.
-func (x *rule) reads(w *rule) bool {
-	return slices.ContainsFunc(x.selectors, func(s *parser.VectorSelector) bool { return w.feeds(s) })
-}
-
-// feeds reports whether a selector may match what a rule writes.
-func (x *rule) feeds(s *parser.VectorSelector) bool {
-	if x.Record != "" {
-		return admits(s.LabelMatchers, model.MetricNameLabel, x.Record)
-	}
-	return admits(s.LabelMatchers, model.MetricNameLabel, alertsName) && admits(s.LabelMatchers, model.AlertNameLabel, x.Alert)
-}

@@ -15,7 +15,6 @@ import (
 	"github.com/prometheus/prometheus/template"
 
 	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/scrape"
 )
 
 // alertsName is the series that has a 1 for each alert that is pending or firing.
@@ -28,14 +27,19 @@ type state struct {
 	named   map[string]*alert // by their labels
 	active  []*alert
 	streams []*stream
+	byName  map[string]*stream
 }
 
 // An alert is one set of labels of a rule.
 type alert struct {
 	labels labels.Labels
-	sample promql.Sample // that the expression last returned for it
-	stream *stream
-	seen   int // the evaluation of that, from 1
+	// identity matches it with an alert of another run: its labels, except those that print a number
+	// which changes between evaluations.
+	identity string
+	episode  int           // its latest one in its stream, from 1
+	sample   promql.Sample // that the expression last returned for it
+	stream   *stream
+	seen     int // the evaluation of that, from 1
 	// While it is active: since which evaluation, and which was the first to miss it, from 1; 0: the last one has not.
 	active, firing bool
 	since, missed  int
@@ -45,17 +49,15 @@ type alert struct {
 type stream struct {
 	name     string
 	labels   map[string]string // that all of them share that have fired
-	episodes []episode
+	episodes []episode         // in the order of their start
 }
 
-// An episode is a time in which some alert of a stream fired. It has evaluations, with both ends.
+// An episode is a time in which an alert fired. It has evaluations, with both ends.
 type episode struct {
+	alert             *alert
 	pending, from, to int
-	annotations       map[string]string // of the first episodes
+	value             float64 // when it began to fire
 }
-
-// told is how many episodes of a stream have annotations: templates are slow.
-const told = 4
 
 // step takes what the expression has returned at evaluation k. known has the alerts of the answer's series, as far
 // as they are the same at each evaluation.
@@ -88,7 +90,7 @@ func (w *work) step(ctx context.Context, k int, m promql.Matrix, known []*alert,
 		return fmt.Errorf("%d alerts are more than the group's limit of %d", n, w.limit)
 	}
 	for _, a := range w.active {
-		w.hold(ctx, a, k)
+		w.hold(a, k)
 	}
 	return nil
 }
@@ -113,7 +115,7 @@ func (w *work) resolves(a *alert, k int) bool {
 }
 
 // hold lets an active alert be pending or fire at an evaluation.
-func (w *work) hold(ctx context.Context, a *alert, k int) {
+func (w *work) hold(a *alert, k int) {
 	word, s := "pending", a.stream
 	if w.lasted(a.since, k) >= w.For {
 		if !a.firing {
@@ -121,14 +123,10 @@ func (w *work) hold(ctx context.Context, a *alert, k int) {
 				s.labels = a.labels.Map()
 			}
 			s.labels = result.SharedLabels(s.labels, a.labels.Map())
+			s.episodes = append(s.episodes, episode{alert: a, pending: a.since, from: k, value: a.sample.F})
+			a.episode = len(s.episodes)
 		}
-		if n := len(s.episodes); n == 0 || s.episodes[n-1].to < k-1 {
-			s.episodes = append(s.episodes, episode{pending: a.since, from: k})
-			if n < told {
-				s.episodes[n].annotations = w.annotate(ctx, a.sample)
-			}
-		}
-		word, s.episodes[len(s.episodes)-1].to = "firing", k
+		word, s.episodes[a.episode-1].to = "firing", k
 	}
 	if w.pen != nil {
 		w.pen.write(labels.NewBuilder(a.labels).Set(model.MetricNameLabel, alertsName).Set("alertstate", word).Labels(), k, 1)
@@ -139,34 +137,49 @@ func (w *work) hold(ctx context.Context, a *alert, k int) {
 func (w *work) alertOf(ctx context.Context, sample promql.Sample) (a *alert, lasting bool) {
 	b := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel)
 	lasting = true
-	for name, text := range w.Labels {
-		b.Set(name, w.expand(ctx, text, sample))
-		lasting = lasting && !slices.ContainsFunc([]string{"$value", ".Value", "query", "now"}, func(word string) bool { return strings.Contains(text, word) })
+	var numbers []string               // labels
+	for name, text := range w.Labels { // order: numbers is a set
+		value := w.expand(ctx, text, sample)
+		b.Set(name, value)
+		if isVolatile(text) {
+			if lasting = false; strings.ContainsAny(value, "0123456789") {
+				numbers = append(numbers, name)
+			}
+		}
 	}
 	all := b.Set(model.AlertNameLabel, w.Alert).Labels()
 	key := string(all.Bytes(nil))
 	if w.named == nil {
-		w.named = map[string]*alert{}
+		w.named, w.byName = map[string]*alert{}, map[string]*stream{}
 	}
 	if w.named[key] == nil {
-		w.named[key] = &alert{labels: all, stream: w.streamOf(all)}
+		w.named[key] = &alert{labels: all, identity: key, stream: w.streamOf(all)}
+		if len(numbers) > 0 {
+			w.named[key].identity = string(b.Del(numbers...).Labels().Bytes(nil))
+		}
 	}
 	return w.named[key], lasting
 }
 
+// isVolatile reports whether a label's template may give another value at each evaluation.
+func isVolatile(text string) bool {
+	return strings.Contains(text, "{{") &&
+		slices.ContainsFunc([]string{"$value", ".Value", "query", "now"}, func(word string) bool { return strings.Contains(text, word) })
+}
+
 func (w *work) streamOf(all labels.Labels) *stream {
 	var parts []string
-	for _, name := range scrape.StreamLabels(w.exposition.Spec) {
+	for _, name := range w.streamLabels {
 		if v := all.Get(name); v != "" {
 			parts = append(parts, name+"="+v)
 		}
 	}
 	name := strings.Join(parts, ",")
-	i := slices.IndexFunc(w.streams, func(s *stream) bool { return s.name == name })
-	if i < 0 {
-		i, w.streams = len(w.streams), append(w.streams, &stream{name: name})
+	if w.byName[name] == nil {
+		w.byName[name] = &stream{name: name}
+		w.streams = append(w.streams, w.byName[name])
 	}
-	return w.streams[i]
+	return w.byName[name]
 }
 
 func (w *work) annotate(ctx context.Context, sample promql.Sample) map[string]string {

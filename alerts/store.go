@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
@@ -15,6 +16,7 @@ import (
 	"github.com/prometheus/prometheus/util/annotations"
 
 	"github.com/kafkasim/kafkasim/reports/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // A grid is instants of Prometheus' clock, in its milliseconds: zero + k·step.
@@ -119,17 +121,21 @@ type store struct {
 	scrapes         grid
 	first           int // scrape
 	families        []scrape.Family
-	scraped         map[string][]*series // by family, as far as somebody has asked
+	aliases         []scrape.Family
+	recorded        map[string][]*rule   // recording rules, by the name that they write
+	scraped         map[string][]*series // by metric name, as far as somebody has asked
 	matched         map[string][]*series // of them, by selector
 	written         []*series
+	postings        map[labels.Label][]*series // the written series that have a label
+	writtenSamples  int
 }
 
 // newStore has a run that begins at epoch, with so much of its past.
 func newStore(run *scrape.Run, epoch, past time.Duration) *store {
 	return &store{
-		Querier: storage.NoopQuerier(), exposition: scrape.Expose(run), families: scrape.Families(),
+		Querier: storage.NoopQuerier(), exposition: scrape.Expose(run), families: scrape.Families(), aliases: scrape.Aliases(),
 		scrapes: grid{(epoch + run.Start).Milliseconds(), run.Step.Milliseconds()}, first: 1 - int(past/run.Step),
-		scraped: map[string][]*series{}, matched: map[string][]*series{},
+		scraped: map[string][]*series{}, matched: map[string][]*series{}, postings: map[labels.Label][]*series{},
 	}
 }
 
@@ -152,31 +158,75 @@ func (s *store) find(matchers []*labels.Matcher) []*series {
 	key := fmt.Sprint(matchers)
 	found, known := s.matched[key]
 	if !known {
-		for i := range s.families {
-			if f := &s.families[i]; admits(matchers, model.MetricNameLabel, f.Name) {
-				found = append(found, matching(s.family(f), matchers)...)
-			}
+		for _, name := range s.namesMatching(matchers) {
+			found = append(found, matching(s.metric(name), matchers)...)
 		}
 		s.matched[key] = found
 	}
-	return append(slices.Clip(found), matching(s.written, matchers)...)
+	written := s.written
+	for _, m := range matchers {
+		if with := s.postings[labels.Label{Name: m.Name, Value: m.Value}]; m.Type == labels.MatchEqual && m.Value != "" && len(with) < len(written) {
+			written = with
+		}
+	}
+	return append(slices.Clip(found), matching(written, matchers)...)
 }
 
-func (s *store) family(f *scrape.Family) []*series {
-	all, known := s.scraped[f.Name]
+// namesMatching returns the metric names that a selector may match. A regular expression matches
+// aliases only if it matches no usual name, so that no series is counted twice.
+func (s *store) namesMatching(matchers []*labels.Matcher) (names []string) {
+	if name, ok := requiredValue(matchers, model.MetricNameLabel); ok {
+		return []string{name}
+	}
+	for _, families := range [][]scrape.Family{s.families, s.aliases} {
+		for i := range families {
+			if name := families[i].Name; admits(matchers, model.MetricNameLabel, name) && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+		if len(names) > 0 {
+			break
+		}
+	}
+	return names
+}
+
+// familiesNamed returns the families of a metric name. Names from JMX match in any case, and under their
+// aliases, unless a recording rule writes that name.
+func (s *store) familiesNamed(name string) (found []*scrape.Family) {
+	for i := range s.families {
+		f := &s.families[i]
+		isJMX := f.Job == scenarios.JobKafka || f.Job == scenarios.JobClients
+		if f.Name == name || isJMX && strings.EqualFold(f.Name, name) && s.recorded[name] == nil {
+			return []*scrape.Family{f}
+		}
+	}
+	for i := range s.aliases {
+		if f := &s.aliases[i]; strings.EqualFold(f.Name, name) && s.recorded[name] == nil {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// metric returns all scraped series of a name, spelled as the rule spells it.
+func (s *store) metric(name string) []*series {
+	all, known := s.scraped[name]
 	if known {
 		return all
 	}
 	b := labels.NewBuilder(labels.EmptyLabels())
-	for _, x := range s.exposition.Series(f) {
-		b.Reset(labels.EmptyLabels())
-		for _, l := range x.Labels {
-			b.Set(l.Name, l.Value)
+	for _, f := range s.familiesNamed(name) {
+		for _, x := range s.exposition.Series(f) {
+			b.Reset(labels.EmptyLabels())
+			for _, l := range x.Labels {
+				b.Set(l.Name, l.Value)
+			}
+			b.Set(model.MetricNameLabel, name)
+			all = append(all, &series{labels: b.Labels(), grid: s.scrapes, first: s.first, end: s.exposition.Count, scraped: x.Line})
 		}
-		b.Set(model.MetricNameLabel, f.Name)
-		all = append(all, &series{labels: b.Labels(), grid: s.scrapes, first: s.first, end: s.exposition.Count, scraped: x.Line})
 	}
-	s.scraped[f.Name] = all
+	s.scraped[name] = all
 	return all
 }
 
@@ -222,12 +272,14 @@ func (p *pen) write(l labels.Labels, k int, v float64) {
 	if s == nil {
 		s = &series{labels: l, grid: p.grid, first: k, end: k}
 		p.named[key], p.all, p.store.written = s, append(p.all, s), append(p.store.written, s)
+		l.Range(func(x labels.Label) { p.store.postings[x] = append(p.store.postings[x], s) })
 	}
 	s.written, s.end = append(s.written, v), k+1
 }
 
 // done ends evaluation k: the series that it has not written have gone.
 func (p *pen) done(k int) {
+	p.store.writtenSamples += len(p.all)
 	for _, s := range p.all {
 		for ; s.end <= k; s.end++ {
 			s.written = append(s.written, math.Float64frombits(value.StaleNaN))

@@ -130,12 +130,16 @@ func (p *plane) header(spec *scenarios.Spec, name string, options Options) resul
 }
 
 func newPlane(spec *scenarios.Spec, name string, options Options) (plane, error) {
+	if options.Stock == nil {
+		options.Stock = &Stock{} // shared with the control runs
+	}
+	faultless := newControl(spec, name, options)
 	if name == "flow" {
 		market, day := newMarket(spec, options), flow.New(spec)
 		return plane{
 			grid: day.Grid(), approximations: day.Approximations(),
 			runner: func() func(context.Context, int) (result.Replication, error) {
-				return watched(day.NewRunner(market), &options)
+				return watched(day.NewRunner(market), faultless, &options)
 			},
 			bought: market.Bought,
 		}, nil
@@ -145,8 +149,10 @@ func newPlane(spec *scenarios.Spec, name string, options Options) (plane, error)
 		return plane{}, err
 	}
 	return plane{
-		grid:   p.Grid(),
-		runner: func() func(context.Context, int) (result.Replication, error) { return watched(p.NewRunner(), &options) },
+		grid: p.Grid(),
+		runner: func() func(context.Context, int) (result.Replication, error) {
+			return watched(p.NewRunner(), faultless, &options)
+		},
 		bought: func() []result.Incident { return nil },
 	}, nil
 }
@@ -158,13 +164,14 @@ type runner interface {
 }
 
 // watched runs replications with their alerts, if somebody asks for them.
-func watched(r runner, options *Options) func(context.Context, int) (result.Replication, error) {
+func watched(r runner, faultless control, options *Options) func(context.Context, int) (result.Replication, error) {
 	if options.Alerts == nil {
 		return r.Run
 	}
 	return func(ctx context.Context, number int) (result.Replication, error) {
 		out, scrapes, err := r.Scraped(ctx, number)
 		if err == nil {
+			scrapes.WithoutFaults = func(ctx context.Context) (*scrape.Run, error) { return faultless(ctx, number) }
 			out.Alerts, err = options.Alerts(ctx, scrapes)
 		}
 		return out, err

@@ -125,11 +125,12 @@ func (d *Drill) suffer(ctx context.Context, f *failure) error {
 		f.why = err.Error()
 		return ctx.Err()
 	}
-	for _, run := range f.runs { // as far as rules are judged on it
+	for n, run := range f.runs { // as far as rules are judged on it
 		seen := *run.Spec
 		seen.Duration = min(seen.Duration, f.at+d.horizon())
 		if len(seen.Faults) == 0 && f != d.calm { // what has happened stands in the load
 			seen.Faults = []scenarios.Fault{{At: f.at, Kind: scenarios.ProducerCrash, Duration: scenarios.Forever}}
+			run.WithoutFaults = func(context.Context) (*scrape.Run, error) { return d.calm.runs[n], nil }
 		}
 		run.Spec, run.Count = &seen, min(run.Count, run.From(seen.Duration))
 	}
@@ -190,7 +191,7 @@ func (d *Drill) Judge(ctx context.Context, rules *alerts.Rules) (*quality.Qualit
 		return nil, err
 	}
 	q.Judge(result.SumAlerts(days), float64(d.Days)*d.healthy(0).Duration.Seconds())
-	all := append([]*failure{d.calm}, d.failures...)
+	all := d.failures
 	told := make([][]result.Alert, len(all))
 	if err := d.each("rules on failures", len(all), func(i int) (err error) {
 		runs := make([][]result.Alert, len(all[i].runs))
@@ -203,12 +204,7 @@ func (d *Drill) Judge(ctx context.Context, rules *alerts.Rules) (*quality.Qualit
 		return nil, err
 	}
 	for i, f := range d.failures {
-		// What fires for most of the time when nothing breaks does not tell of the failure.
-		own := slices.DeleteFunc(told[i+1], func(a result.Alert) bool {
-			return slices.ContainsFunc(told[0], func(c result.Alert) bool {
-				return c.Number == a.Number && c.Stream == a.Stream && c.Fired == c.Runs && float64(c.FalseTime) > float64(c.Runs)*(d.calm.spec.Duration.Seconds()-float64(c.For))/2
-			})
-		})
+		own := told[i]
 		for k := range own {
 			if f.lasts {
 				foresee(&own[k], d.Within)

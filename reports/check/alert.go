@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -26,7 +25,7 @@ func (j *judgement) alert() answer {
 	}
 	rule := result.ByName(named)[0]
 	if rule.Blind {
-		return answer{words: "no series matches " + strings.Join(rule.Unknown, ", ")}
+		return answer{words: "no series matches " + rule.DescribeUnknown()}
 	}
 	a := result.Alert{Runs: rule.Runs, Faulted: rule.Faulted}
 	if meant := slices.DeleteFunc(named, func(a result.Alert) bool {
@@ -34,6 +33,7 @@ func (j *judgement) alert() answer {
 	}); len(meant) > 0 {
 		a = result.Together(meant)
 	}
+	a.Error = rule.Error
 	switch {
 	case !o.Never:
 		return j.inTime(&a)
@@ -66,7 +66,9 @@ func (j *judgement) inTime(a *result.Alert) answer {
 	runs := result.Counted(a.Faulted, "run")
 	switch silent := a.Faulted - a.Caught() - cut; {
 	case silent > 0 && a.False > 0:
-		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("the fault did not set it off in %d of %s; it fires while nothing is broken", silent, runs)}
+		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("the fault did not set it off in %d of %s; %s", silent, runs, describeFalseAlarm(a))}
+	case silent > 0 && a.Error != "":
+		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", silent, runs, a.Error)}
 	case silent > 0:
 		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("it did not fire in %d of %s", silent, runs)}
 	case late > 0:
@@ -75,4 +77,14 @@ func (j *judgement) inTime(a *result.Alert) answer {
 		return answer{verdict: result.Inconclusive, words: fmt.Sprintf("it was still pending when the load ended in %d of %s; a longer duration would settle it", cut, runs)}
 	}
 	return j.held(e, result.EnoughToRank)
+}
+
+// describeFalseAlarm names an instance that fired without being credited, and the reason.
+func describeFalseAlarm(a *result.Alert) string {
+	for _, cause := range result.FalseAlarmCauses() {
+		if names := a.InstanceNames(cause); len(names) > 0 {
+			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.Reason()
+		}
+	}
+	return result.NothingBroken.Reason() // a result that was stored without instances
 }

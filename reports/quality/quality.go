@@ -31,6 +31,8 @@ type Rule struct {
 	Unknown []string `json:"unknown,omitempty"`
 	Blind   bool     `json:"blind,omitempty"`
 	Error   string   `json:"error,omitempty"`
+
+	Nearest map[string][]string `json:"nearest,omitempty"` // the most similar series, by selector of Unknown
 }
 
 // A Failure is one kind, and what rules made of it.
@@ -59,19 +61,23 @@ func (q *Quality) Judge(healthy []result.Alert, seconds float64) {
 	for _, a := range result.ByName(healthy) {
 		q.Rules = append(q.Rules, Rule{
 			Name: a.Rule, False: float64(a.False) * Month / float64(q.Days), Always: float64(a.FalseTime) > seconds/2, Unknown: a.Unknown, Blind: a.Blind, Error: a.Error,
+			Nearest: a.Nearest,
 		})
 	}
 }
 
 // Add adds a failure with the alerts that it has set off.
 func (q *Quality) Add(f Failure, alerts []result.Alert) {
-	named := result.ByName(alerts)
+	named, place := result.ByName(alerts), map[string]int{}
+	for i := range named {
+		place[named[i].Rule] = i
+	}
 	first := slices.Repeat([]float64{math.NaN()}, f.Runs)
 	best := Told{}
 	for i := range q.Rules {
 		r := &q.Rules[i]
 		told := Told{Rule: r.Name, After: result.AlertTimesOf(nil)}
-		if at := slices.IndexFunc(named, func(a result.Alert) bool { return a.Rule == r.Name }); at >= 0 && !r.Blind {
+		if at, ok := place[r.Name]; ok && !r.Blind {
 			told.Fired, told.After = named[at].Caught(), named[at].After
 			result.Earliest(first, named[at].Times)
 		}

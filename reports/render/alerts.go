@@ -13,6 +13,9 @@ import (
 // mostAlerts is how many alerts have a statement of their own in the first lines, and mostNames how many one of them lists.
 const mostAlerts, mostNames = 4, 6
 
+// mostInstances is how many label sets a statement lists, and mostInstancesInFull how many a note below the table does.
+const mostInstances, mostInstancesInFull = 3, 20
+
 // alertsInWords say which rules fired and when, which did not, and which cannot be judged.
 func alertsInWords(set *result.Set) (all []statement) {
 	say := func(s style, words string) { all = append(all, statement{"Alerts", words, s}) }
@@ -26,14 +29,19 @@ func alertsInWords(set *result.Set) (all []statement) {
 	}
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(soonness(&a), soonness(&b)) })
 	for i := range fired[:min(len(fired), mostAlerts)] {
-		a, s := &fired[i], normal
-		if a.False > 0 {
-			s = unsure
+		if words := firedInWords(&fired[i], faultAsCause(&set.About, i == 0)); words != "" {
+			say(normal, words)
 		}
-		say(s, a.Title()+" "+firedInWords(a, faultAsCause(&set.About, i == 0)))
+		for _, words := range describeFalseAlarms(&fired[i], mostInstances) {
+			say(unsure, words)
+		}
 	}
-	if len(fired) > mostAlerts {
-		say(normal, "also firing or pending: "+ruleNames(fired[mostAlerts:]))
+	others := fired[min(len(fired), mostAlerts):]
+	if credited := slices.DeleteFunc(slices.Clone(others), isOnlyFalse); len(credited) > 0 {
+		say(normal, "also firing or pending: "+ruleNames(credited))
+	}
+	if noisy := slices.DeleteFunc(slices.Clone(others), func(a result.Alert) bool { return !isOnlyFalse(a) }); len(noisy) > 0 {
+		say(unsure, "only false alarms: "+ruleNames(noisy))
 	}
 	silent := slices.DeleteFunc(slices.Clone(rest), func(a result.Alert) bool { return a.Blind || a.Error != "" })
 	for _, ofGroups := range []bool{true, false} {
@@ -50,6 +58,10 @@ func alertsInWords(set *result.Set) (all []statement) {
 		say(unsure, words)
 	}
 	return all
+}
+
+func isOnlyFalse(a result.Alert) bool {
+	return a.False > 0 && a.Caught() == 0 && len(result.Observed(a.Due)) == 0
 }
 
 // soonness orders alerts: those that a fault set off, then false ones, then pending ones.
@@ -88,9 +100,8 @@ func clockTime(seconds float64) string {
 	}
 }
 
-// firedInWords is what an alert did.
+// firedInWords describes what the faults made an alert do; "": nothing.
 func firedInWords(a *result.Alert, cause string) string {
-	var parts []string
 	if n := a.Caught(); n > 0 {
 		words := "fired " + clockTime(float64(a.After.P50)) + " after " + cause
 		if n < a.Faulted {
@@ -98,14 +109,62 @@ func firedInWords(a *result.Alert, cause string) string {
 		} else if latest := clockTime(float64(a.After.Max)); latest != clockTime(float64(a.After.P50)) {
 			words += ", at the latest " + latest
 		}
-		parts = append(parts, words)
-	} else if due := result.AlertTimesOf(a.Due); due.P50.Known() && a.Fired == 0 {
-		parts = append(parts, "was still pending when the load ended; it fires "+clockTime(float64(due.P50))+" after "+cause+" if that lasts")
+		return withInstances(a, result.CausedByFault, words, mostInstances)
 	}
-	if a.False > 0 {
-		parts = append(parts, fmt.Sprintf("fired %s in %s while nothing was broken", timesInWords(a.False), result.Counted(a.Runs, "run")))
+	if due := result.AlertTimesOf(a.Due); due.P50.Known() {
+		words := "was still pending when the load ended; it fires " + clockTime(float64(due.P50)) + " after " + cause + " if that lasts"
+		return withInstances(a, result.PendingAfterFault, words, mostInstances)
 	}
-	return cmp.Or(strings.Join(parts, "; it also "), "never fired")
+	return ""
+}
+
+// withInstances makes a sentence about the instances of an alert that have a cause. A single instance
+// is its subject, and several follow it.
+func withInstances(a *result.Alert, cause result.AlertCause, predicate string, most int) string {
+	switch names := a.InstanceNames(cause); len(names) {
+	case 0:
+		return a.Title() + " " + predicate
+	case 1:
+		return a.InstanceTitle(names[0]) + " " + predicate
+	default:
+		for i := range names {
+			names[i] = "{" + names[i] + "}"
+		}
+		return a.Title() + " " + predicate + "; instances: " + someOf(names, most)
+	}
+}
+
+// describeFalseAlarms returns a sentence for each reason why an alert was a false alarm.
+func describeFalseAlarms(a *result.Alert, most int) (sentences []string) {
+	for _, cause := range []result.AlertCause{result.FiresWithoutFault, result.PendingBeforeFault} {
+		if len(a.InstanceNames(cause)) > 0 {
+			sentences = append(sentences, withInstances(a, cause, "is a false alarm: "+cause.Reason(), most))
+		}
+	}
+	switch {
+	case a.False > 0 && len(sentences) == 0:
+		words := fmt.Sprintf("fired %s in %s while nothing was broken", timesInWords(a.False), result.Counted(a.Runs, "run"))
+		sentences = append(sentences, withInstances(a, result.NothingBroken, words, most))
+	case len(a.InstanceNames(result.NothingBroken)) > 0:
+		sentences = append(sentences, withInstances(a, result.NothingBroken, "fired while nothing was broken", most))
+	}
+	return sentences
+}
+
+// describeInstances returns the notes below the table of alerts: the instances that its rows do not
+// name, and the reasons for false alarms.
+func describeInstances(alerts []result.Alert) (sentences []string) {
+	for i := range alerts {
+		a := &alerts[i]
+		if a.Blind {
+			continue
+		}
+		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool { return name != a.Stream }) {
+			sentences = append(sentences, withInstances(a, result.CausedByFault, "detected the fault", mostInstancesInFull))
+		}
+		sentences = append(sentences, describeFalseAlarms(a, mostInstancesInFull)...)
+	}
+	return sentences
 }
 
 func timesInWords(n int) string {
@@ -157,6 +216,7 @@ func someOf(items []string, most int) string {
 // unjudged says of which rules silence means nothing, and why, in short.
 func unjudged(alerts []result.Alert) (sentences []string) {
 	var rules, selectors [2][]string // of those that see something, and of blind ones
+	listed, nearest := [2]map[string]bool{{}, {}}, map[string][]string{}
 	for i := range alerts {
 		a, kind := &alerts[i], 0
 		if a.Error != "" {
@@ -169,17 +229,32 @@ func unjudged(alerts []result.Alert) (sentences []string) {
 			rules[kind] = append(rules[kind], a.Rule)
 		}
 		for _, text := range a.Unknown {
-			if !slices.Contains(selectors[kind], text) {
-				selectors[kind] = append(selectors[kind], text)
+			if !listed[kind][text] {
+				listed[kind][text], nearest[text], selectors[kind] = true, a.Nearest[text], append(selectors[kind], text)
 			}
 		}
 	}
 	for kind, words := range slices.Backward([]string{" judged in part", " not judged"}) {
 		if len(rules[kind]) > 0 {
-			sentences = append(sentences, someOf(rules[kind], mostAlerts)+words+": no series matches "+someOf(selectors[kind], 3))
+			sentences = append(sentences, someOf(rules[kind], mostAlerts)+words+": no series matches "+listSelectors(selectors[kind], nearest))
 		}
 	}
 	return sentences
+}
+
+// listSelectors lists a few selectors with their nearest series: all of them for a single selector,
+// and otherwise the first.
+func listSelectors(selectors []string, nearest map[string][]string) string {
+	items := make([]string, len(selectors))
+	for i, text := range selectors {
+		series := nearest[text]
+		if len(selectors) > 1 {
+			series = series[:min(len(series), 1)]
+		}
+		one := result.Alert{Unknown: []string{text}, Nearest: map[string][]string{text: series}}
+		items[i] = one.DescribeUnknown()
+	}
+	return someOf(items, 3)
 }
 
 // eachUnjudged says the same in full, rule by rule.
@@ -193,7 +268,7 @@ func eachUnjudged(alerts []result.Alert) (sentences []string) {
 			words = " not judged"
 		}
 		if len(a.Unknown) > 0 {
-			sentences = append(sentences, a.Rule+words+": no series matches "+strings.Join(a.Unknown, ", "))
+			sentences = append(sentences, a.Rule+words+": no series matches "+a.DescribeUnknown())
 		}
 	}
 	return sentences
@@ -219,6 +294,9 @@ func alertsTable(alerts []result.Alert) *table {
 // alerts writes all of them.
 func (p *page) alerts() {
 	p.add(alertsTable(p.set.Alerts))
+	for _, words := range describeInstances(p.set.Alerts) {
+		p.paragraph("  ", normal, clean(words))
+	}
 	for _, words := range eachUnjudged(p.set.Alerts) {
 		p.paragraph("! ", unsure, clean(words))
 	}
@@ -227,7 +305,10 @@ func (p *page) alerts() {
 func alertSection(p *page) section {
 	blocks := []block{{table: alertsTable(p.set.Alerts)}}
 	if len(p.set.Alerts) > 0 {
-		blocks = append(blocks, marked("", faint, "Times count from the start of the first fault. False: times that it fired while nothing was broken, in all runs."))
+		blocks = append(blocks, marked("", faint, "Times count from the start of the first fault. False: firings that no fault caused, in all runs."))
+	}
+	for _, words := range describeInstances(p.set.Alerts) {
+		blocks = append(blocks, marked("", normal, words))
 	}
 	for _, words := range eachUnjudged(p.set.Alerts) {
 		blocks = append(blocks, marked("Warning: ", unsure, words))
@@ -238,11 +319,13 @@ func alertSection(p *page) section {
 // alertsOfBoth holds the alerts of two results against each other, by the names of their rules.
 func alertsOfBoth(a, b []result.Alert) *table {
 	t := &table{title: "alert fires after", heads: []head{{"A", 0}, {"B", 0}}}
+	place := map[string]int{}
 	for side, alerts := range [][]result.Alert{a, b} {
 		for _, x := range result.ByName(alerts) {
-			i := slices.IndexFunc(t.rows, func(r row) bool { return r.name == clean(x.Rule) })
-			if i < 0 {
+			i, known := place[x.Rule]
+			if !known {
 				i, t.rows = len(t.rows), append(t.rows, row{name: clean(x.Rule), figures: []string{"no such rule", "no such rule"}})
+				place[x.Rule] = i
 			}
 			t.rows[i].figures[side] = alertCell(&x)
 		}

@@ -38,7 +38,7 @@ func Quality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
 	}
 	var rules []result.Alert
 	for i, r := range q.Rules {
-		if rules = append(rules, result.Alert{Rule: r.Name, Unknown: r.Unknown, Blind: r.Blind, Error: r.Error}); !r.Blind && r.Error == "" && !q.Tells(i) && r.False == 0 {
+		if rules = append(rules, result.Alert{Rule: r.Name, Unknown: r.Unknown, Nearest: r.Nearest, Blind: r.Blind, Error: r.Error}); !r.Blind && r.Error == "" && !q.Tells(i) && r.False == 0 {
 			idle = append(idle, r.Name)
 		}
 	}

@@ -16,7 +16,7 @@ type Alert struct {
 	Runs    int               `json:"runs"`
 	Fired   int               `json:"fired"` // runs in which it did
 	After   AlertTimes        `json:"after"`
-	False   int               `json:"false"`             // times that it began to fire while nothing was broken, in all runs
+	False   int               `json:"false"`             // false alarms: firings that no fault caused, in all runs
 	Unknown []string          `json:"unknown,omitempty"` // its selectors that match no series
 	// Blind is that it says nothing about the cluster without those.
 	Blind       bool              `json:"blind,omitempty"`
@@ -30,6 +30,9 @@ type Alert struct {
 	// ended, when it would have. NaN where it did not.
 	Times numbers `json:"times"`
 	Due   numbers `json:"due"`
+
+	Instances []AlertInstance     `json:"instances,omitempty"`
+	Nearest   map[string][]string `json:"nearest,omitempty"` // the most similar series, by selector of Unknown
 
 	Number int    `json:"number"`           // of its rule among the alerting ones, from 1
 	Stream string `json:"stream,omitempty"` // whose it is, in labels: consumergroup=billing
@@ -55,21 +58,17 @@ func AlertTimesOf(times []float64) AlertTimes {
 func (a *Alert) Caught() int { return len(Observed(a.Times)) }
 
 // Title is its rule's name, and whose it is.
-func (a *Alert) Title() string {
-	if a.Stream == "" {
-		return a.Rule
-	}
-	return a.Rule + "{" + a.Stream + "}"
-}
+func (a *Alert) Title() string { return a.InstanceTitle(a.Stream) }
 
 // Together is one alert for several: in each run it fires when the first of them does.
 func Together(alerts []Alert) Alert {
 	all := alerts[0]
-	all.Times, all.Due = slices.Clone(all.Times), slices.Clone(all.Due)
+	all.Times, all.Due, all.Instances = slices.Clone(all.Times), slices.Clone(all.Due), slices.Clone(all.Instances)
 	for i := 1; i < len(alerts); i++ {
 		a := &alerts[i]
 		Earliest(all.Times, a.Times)
 		Earliest(all.Due, a.Due)
+		all.Instances = append(all.Instances, a.Instances...)
 		all.Fired, all.False, all.Blind = max(all.Fired, a.Fired), all.False+a.False, all.Blind && a.Blind
 		all.Error, all.FalseTime, all.Labels = cmp.Or(all.Error, a.Error), max(all.FalseTime, a.FalseTime), SharedLabels(all.Labels, a.Labels)
 		if a.Stream != all.Stream {
@@ -102,15 +101,17 @@ func ByName(alerts []Alert) []Alert {
 	all := make([]Alert, len(names))
 	for i, name := range names {
 		var unknown []string
+		nearest := map[string][]string{}
 		for _, a := range named[name] {
 			unknown = append(unknown, a.Unknown...)
+			maps.Copy(nearest, a.Nearest)
 		}
 		seeing := slices.DeleteFunc(slices.Clone(named[name]), func(a Alert) bool { return a.Blind })
 		if len(seeing) == 0 {
 			seeing = named[name]
 		}
 		all[i] = Together(seeing)
-		all[i].Unknown = slices.Compact(unknown)
+		all[i].Unknown, all[i].Nearest = slices.Compact(unknown), nearest
 	}
 	return all
 }
@@ -157,7 +158,7 @@ func (s *alertSums) add(run []Alert) {
 		at, known := s.place[alertKey{a.Number, a.Stream}]
 		if !known {
 			first := *a
-			first.Fired, first.False, first.FalseTime, first.Faulted, first.Times, first.Due = 0, 0, 0, 0, nil, nil
+			first.Fired, first.False, first.FalseTime, first.Faulted, first.Times, first.Due, first.Instances = 0, 0, 0, 0, nil, nil, nil
 			at, s.all = len(s.all), append(s.all, first)
 			s.place[alertKey{a.Number, a.Stream}] = at
 		}
@@ -178,7 +179,7 @@ func (a *Alert) add(run *Alert, done int) {
 	a.Fired, a.False, a.FalseTime, a.Faulted = a.Fired+run.Fired, a.False+run.False, a.FalseTime+run.FalseTime, a.Faulted+run.Faulted
 	a.Times, a.Due = append(filled(a.Times, done), run.Times...), append(filled(a.Due, done), run.Due...)
 	a.Unknown = slices.DeleteFunc(slices.Clone(a.Unknown), func(text string) bool { return !slices.Contains(run.Unknown, text) })
-	a.Blind, a.Error = a.Blind && run.Blind, cmp.Or(a.Error, run.Error)
+	a.Blind, a.Error, a.Instances = a.Blind && run.Blind, cmp.Or(a.Error, run.Error), addInstances(a.Instances, run.Instances)
 }
 
 // filled has a value for each of so many runs.

@@ -17,7 +17,9 @@ type Family struct {
 }
 
 // GroupLabels are the names that exporters have for a consumer group.
-func GroupLabels() []string { return []string{"consumergroup", "group", "consumer_group", "group_id"} }
+func GroupLabels() []string {
+	return []string{"consumergroup", "group", "consumer_group", "group_id", "groupId"}
+}
 
 // StreamLabels are those that tell whose matter an alert is, and not where in the cluster it shows.
 func StreamLabels(spec *scenarios.Spec) []string {

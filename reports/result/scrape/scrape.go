@@ -3,6 +3,7 @@
 package scrape
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -65,6 +66,9 @@ type Run struct {
 	Partitions []Partition // by topic and number
 	Groups     []Group     // as in Spec.Groups
 	Sent       []Line      // acknowledged records, as in Spec.Producers
+
+	// WithoutFaults simulates the same replication without its faults. It may be nil.
+	WithoutFaults func(context.Context) (*Run, error)
 }
 
 // A Node is the process of a broker, of a controller or of both.
