@@ -9,10 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
-	"github.com/youmark/pkcs8"
 	"software.sslmate.com/src/go-pkcs12"
 )
 
@@ -23,7 +23,8 @@ type store struct {
 }
 
 // readStore reads a store by what is in it: to Java a PKCS12 file is a JKS as well, and the other way round.
-func readStore(source []byte, password, keyPassword string) (store, error) {
+// keyPassword is nil for a truststore, whose keys are not opened.
+func readStore(source []byte, password string, keyPassword *string) (store, error) {
 	switch {
 	case bytes.HasPrefix(source, []byte{0xfe, 0xed, 0xfe, 0xed}):
 		return readJKS(source, password, keyPassword)
@@ -38,7 +39,7 @@ func readStore(source []byte, password, keyPassword string) (store, error) {
 // errPassword is one message for a store that cannot be opened.
 var errPassword = errors.New("cannot be opened: its password is wrong, or the file is damaged")
 
-func readJKS(source []byte, password, keyPassword string) (s store, err error) {
+func readJKS(source []byte, password string, keyPassword *string) (s store, err error) {
 	all := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
 	// Without a password Java reads a truststore all the same, and does not check whether it is whole.
 	if err := all.Load(bytes.NewReader(source), []byte(password)); err != nil && (password != "" || len(all.Aliases()) == 0) {
@@ -51,7 +52,15 @@ func readJKS(source []byte, password, keyPassword string) (s store, err error) {
 			}
 			continue
 		}
-		entry, err := all.GetPrivateKeyEntry(alias, []byte(keyPassword))
+		if keyPassword == nil { // Java trusts the certificate of a key too
+			if chain, err := all.GetPrivateKeyEntryCertificateChain(alias); err == nil && len(chain) > 0 {
+				if s.trusted, err = appendCertificate(s.trusted, chain[0].Content); err != nil {
+					return s, err
+				}
+			}
+			continue
+		}
+		entry, err := all.GetPrivateKeyEntry(alias, []byte(*keyPassword))
 		if err != nil {
 			return s, errors.New("has a key that cannot be opened: ssl.key.password is wrong")
 		}
@@ -100,12 +109,34 @@ func readPKCS12(source []byte, password string) (s store, err error) {
 		return s, errors.New("has neither one key with its certificates nor certificates that are marked as trusted, as `keytool -importcert` makes them")
 	}
 	s.trusted = append([]*x509.Certificate{first}, others...)
-	s.own = []tls.Certificate{owned(key, s.trusted)}
+	if chain := chainOf(key, s.trusted); chain != nil {
+		s.own = []tls.Certificate{owned(key, chain)}
+	}
 	return s, nil
 }
 
+// chainOf returns the certificate of a key followed by its issuers, or nil if no certificate has
+// the key's public key. A PKCS12 file may list certificates in any order, and unrelated ones too.
+func chainOf(key crypto.PrivateKey, all []*x509.Certificate) (chain []*x509.Certificate) {
+	signer, canSign := key.(crypto.Signer)
+	next := slices.IndexFunc(all, func(c *x509.Certificate) bool {
+		public, canCompare := c.PublicKey.(interface{ Equal(x crypto.PublicKey) bool })
+		return canSign && canCompare && public.Equal(signer.Public())
+	})
+	for next >= 0 {
+		last := all[next]
+		chain = append(chain, last)
+		next = slices.IndexFunc(all, func(c *x509.Certificate) bool {
+			sameKey := len(last.AuthorityKeyId) == 0 || len(c.SubjectKeyId) == 0 || bytes.Equal(c.SubjectKeyId, last.AuthorityKeyId)
+			return bytes.Equal(c.RawSubject, last.RawIssuer) && sameKey && !slices.ContainsFunc(chain, c.Equal)
+		})
+	}
+	return chain
+}
+
 // readPEM reads certificates, and a key if there is one. All may stand in one line, as in a .properties file.
-func readPEM(text, keyPassword string) (s store, err error) {
+// If keyPassword is nil, it skips keys.
+func readPEM(text string, keyPassword *string) (s store, err error) {
 	var key crypto.PrivateKey
 	for _, block := range regexp.MustCompile(`-+BEGIN ([A-Z0-9 ]+)-+([^-]*)-+END`).FindAllStringSubmatch(text, -1) {
 		der, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(block[2]), ""))
@@ -116,14 +147,14 @@ func readPEM(text, keyPassword string) (s store, err error) {
 			if s.trusted, err = appendCertificate(s.trusted, der); err != nil {
 				return s, err
 			}
-		case key != nil || !strings.HasSuffix(block[1], "PRIVATE KEY"):
-		case keyPassword == "":
+		case key != nil || keyPassword == nil || !strings.HasSuffix(block[1], "PRIVATE KEY"):
+		case *keyPassword == "":
 			if key, err = x509.ParsePKCS8PrivateKey(der); err != nil {
 				return s, errors.New("has a key that cannot be read without a password, or that is not PKCS#8, as `openssl pkcs8 -topk8` writes it")
 			}
 		default:
-			if key, err = pkcs8.ParsePKCS8PrivateKey(der, []byte(keyPassword)); err != nil {
-				return s, errors.New("has a key that cannot be opened: ssl.key.password is wrong, or the key is not PKCS#8")
+			if key, err = decryptKey(der, *keyPassword); err != nil {
+				return s, err
 			}
 		}
 	}

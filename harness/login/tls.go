@@ -18,23 +18,18 @@ type trust struct {
 // tls is how a connection is secured.
 func (f *file) tls() (*tls.Config, trust) {
 	t := trust{anyHost: f.oneOf("ssl.endpoint.identification.algorithm", "https", "") == ""}
-	if trusted, given := f.store("ssl.truststore", f.values["ssl.truststore.certificates"], ""); given {
+	if trusted, given := f.store("ssl.truststore", f.values["ssl.truststore.certificates"], nil); given {
 		t.roots = x509.NewCertPool()
 		for _, c := range trusted.trusted {
 			t.roots.AddCert(c)
 		}
-		for _, own := range trusted.own { // Java trusts the certificate of a key too
-			if c, err := x509.ParseCertificate(own.Certificate[0]); err == nil {
-				t.roots.AddCert(c)
-			}
-		}
-		if len(trusted.trusted)+len(trusted.own) == 0 && len(f.problems) == 0 {
+		if len(trusted.trusted) == 0 && len(f.problems) == 0 {
 			f.problem("ssl.truststore.location", "has no certificate")
 		}
 	}
 	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} // trust.verify does it, as Java does
 	inline := strings.TrimSpace(f.values["ssl.keystore.certificate.chain"] + "\n" + f.values["ssl.keystore.key"])
-	if own, given := f.store("ssl.keystore", inline, f.values["ssl.key.password"]); given {
+	if own, given := f.store("ssl.keystore", inline, new(f.values["ssl.key.password"])); given {
 		if config.Certificates = own.own; len(own.own) == 0 && len(f.problems) == 0 {
 			f.problem("ssl.keystore.type", "has no key with its certificates")
 		}
@@ -45,7 +40,8 @@ func (f *file) tls() (*tls.Config, trust) {
 }
 
 // store reads what begin (ssl.truststore or ssl.keystore) names or has inline; false if neither.
-func (f *file) store(begin, inline, keyPassword string) (s store, given bool) {
+// keyPassword is nil for a truststore.
+func (f *file) store(begin, inline string, keyPassword *string) (s store, given bool) {
 	location, password := begin+".location", f.values[begin+".password"]
 	path, kind := f.values[location], f.oneOf(begin+".type", "JKS", "PKCS12", "PEM")
 	var err error
@@ -60,8 +56,8 @@ func (f *file) store(begin, inline, keyPassword string) (s store, given bool) {
 	case kind == "PEM":
 		s, err = readPEM(string(f.read(location, path)), keyPassword)
 	default:
-		if keyPassword == "" {
-			keyPassword = password
+		if keyPassword != nil && *keyPassword == "" {
+			keyPassword = &password
 		}
 		if source := f.read(location, path); source != nil {
 			s, err = readStore(source, password, keyPassword)
@@ -73,7 +69,8 @@ func (f *file) store(begin, inline, keyPassword string) (s store, given bool) {
 	return s, true
 }
 
-// versions takes the versions of TLS that are enabled.
+// versions takes the versions of TLS that are enabled. It skips the obsolete ones, which Java accepts
+// in the list but never negotiates.
 func (f *file) versions(config *tls.Config) {
 	const setting = "ssl.enabled.protocols"
 	if f.values[setting] == "" {
@@ -86,9 +83,14 @@ func (f *file) versions(config *tls.Config) {
 			config.MinVersion = tls.VersionTLS12
 		case "TLSv1.3":
 			config.MaxVersion = tls.VersionTLS13
+		case "TLSv1.1", "TLSv1", "SSLv3", "SSLv2Hello":
 		default:
-			f.problem(setting, "has something else than TLSv1.2 and TLSv1.3")
+			f.problem(setting, "contains an unknown protocol; use TLSv1.2, TLSv1.3 or both")
+			return
 		}
+	}
+	if config.MinVersion > config.MaxVersion {
+		f.problem(setting, "contains only obsolete protocols; add TLSv1.2 or TLSv1.3")
 	}
 }
 
