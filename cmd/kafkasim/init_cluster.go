@@ -29,6 +29,7 @@ type fromCluster struct {
 
 	prometheus string // that has seen the cluster's past; "" for none
 	token      string // the file that has its login
+	tenant     string // sent as X-Scope-OrgID
 	labels     string // that select the cluster's series there
 	past       string // how much of it
 }
@@ -39,6 +40,7 @@ func (f *fromCluster) flags(cmd *cobra.Command) {
 	cmd.Flags().DurationVar(&f.look, "look", 0, "take rates from two looks at the ends of the logs, this long apart, as in 10s")
 	cmd.Flags().StringVar(&f.prometheus, "prometheus", "", "take rates, lag and members from the Prometheus at `URL`, into a table beside the scenario")
 	cmd.Flags().StringVar(&f.token, "prometheus-login", "", "log in to Prometheus with what `FILE` has: a bearer token, or NAME:PASSWORD")
+	cmd.Flags().StringVar(&f.tenant, "prometheus-tenant", "", "send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
 	cmd.Flags().StringVar(&f.labels, "prometheus-labels", "", "take only series with these `LABELS`, as in 'cluster=\"orders\"'")
 	cmd.Flags().StringVar(&f.past, "past", "", "how much of the past to ask Prometheus for: `TIME` from 1h to 14d, by default a day")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "how long the cluster may take to answer all that it is asked")
@@ -47,7 +49,7 @@ func (f *fromCluster) flags(cmd *cobra.Command) {
 // asked reports whether a cluster is to be described.
 func (f *fromCluster) asked(cmd *cobra.Command) bool {
 	return slices.ContainsFunc([]string{
-		"from-cluster", "command-config", "look", "timeout", "prometheus", "prometheus-login", "prometheus-labels", "past",
+		"from-cluster", "command-config", "look", "timeout", "prometheus", "prometheus-login", "prometheus-tenant", "prometheus-labels", "past",
 	}, cmd.Flags().Changed)
 }
 
@@ -65,8 +67,8 @@ func (f *fromCluster) check() error {
 		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.look)
 	case f.timeout <= 0:
 		return fmt.Errorf("--timeout %v is out of range; it must be more than 0s", f.timeout)
-	case f.prometheus == "" && f.token+f.labels+f.past != "":
-		return errors.New("--prometheus-login, --prometheus-labels and --past belong to --prometheus URL")
+	case f.prometheus == "" && f.token+f.tenant+f.labels+f.past != "":
+		return errors.New("--prometheus-tenant, --prometheus-login, --prometheus-labels and --past belong to --prometheus URL")
 	}
 	return nil
 }
@@ -119,6 +121,9 @@ func (s *session) describe(ctx context.Context, from *fromCluster, target string
 	for _, text := range cluster.Untold {
 		s.say("unknown: %s", text)
 	}
+	for _, text := range cluster.Warnings {
+		s.say("warning: %s", text)
+	}
 	text, err := cluster.Scenario()
 	if err != nil || past == nil {
 		return text, err
@@ -159,7 +164,7 @@ func (s *session) past(from *fromCluster, target string) (*past, error) {
 			return nil, usage(fmt.Errorf("cannot read the login: %w", err))
 		}
 	}
-	if p.from, err = monitor.At(from.prometheus, string(token)); err != nil {
+	if p.from, err = monitor.At(from.prometheus, string(token), from.tenant); err != nil {
 		return nil, usage(err)
 	}
 	return p, nil

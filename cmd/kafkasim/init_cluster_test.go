@@ -100,6 +100,32 @@ func watching(t *testing.T, token string) (address string) {
 	return server.URL
 }
 
+// TestInitReportsPartialResponses also checks that the tenant reaches the server.
+func TestInitReportsPartialResponses(t *testing.T) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(cluster.Close)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("X-Scope-OrgID") != "team-a" {
+			http.Error(w, "no org id", http.StatusUnauthorized)
+			return
+		}
+		_, _ = fmt.Fprintf(w, `{"status":"success","isPartial":true,"warnings":["a store did not answer"],
+"data":{"resultType":"matrix","result":[{"metric":{"topic":"orders"},"values":[[%s,"1"]]}]}}`, r.PostFormValue("end"))
+	}))
+	t.Cleanup(server.Close)
+	path := filepath.Join(t.TempDir(), "mine.yaml")
+	got := execute(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", server.URL, "--prometheus-tenant", "team-a", path)
+	if got.code != exitDone || strings.Count(got.stderr, "warning: Prometheus returned a warning: a store did not answer") != 1 {
+		t.Fatalf("%+v", got)
+	}
+	if text, err := os.ReadFile(path); err != nil || !strings.Contains(string(text), "# Warning: Prometheus returned a partial response") {
+		t.Errorf("the scenario lacks the warning: %s, %v", text, err)
+	}
+}
+
 // TestInitFromPrometheus: a cluster that is watched becomes a scenario of its last day, whose rates stand in a table
 // beside it.
 func TestInitFromPrometheus(t *testing.T) {

@@ -36,6 +36,7 @@ type Cluster struct {
 	Untold  []string      // what could not be found out, and why, in words
 
 	Past     *monitor.Past // nil if nobody was asked
+	Warnings []string      // signs that Past is incomplete
 	PastFile string        // where Measured stands beside the scenario
 }
 

@@ -33,7 +33,7 @@ func (c *Cluster) Remember(ctx context.Context, p *monitor.Prometheus, labels st
 	if err != nil {
 		return err
 	}
-	c.Past, c.Untold = past, append(c.Untold, past.Untold...)
+	c.Past, c.Untold, c.Warnings = past, append(c.Untold, past.Untold...), past.Warnings
 	return nil
 }
 

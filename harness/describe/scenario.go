@@ -77,6 +77,9 @@ func (w *writer) head() {
 	for _, text := range c.Untold {
 		w.line("# Unknown: %s.", oneLine(text))
 	}
+	for _, text := range c.Warnings {
+		w.line("# Warning: %s.", oneLine(text))
+	}
 	w.line("scenario: found")
 	w.line("description: The cluster at %s.", c.Address)
 	if c.Past != nil {

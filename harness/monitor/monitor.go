@@ -5,6 +5,7 @@ package monitor
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -26,12 +27,13 @@ type Question struct {
 
 // A Past is what a Prometheus has seen of a cluster. A value that it has not seen is NaN.
 type Past struct {
-	Begins  time.Time
-	Every   time.Duration        // between two values of traffic and members
-	Traffic map[string][]float64 // records a second, by topic
-	Members map[string][]float64 // by group
-	Lag     map[string][]float64 // records, by group: finer values for each of the others
-	Untold  []string             // what it has not, in words
+	Begins   time.Time
+	Every    time.Duration        // between two values of traffic and members
+	Traffic  map[string][]float64 // records a second, by topic
+	Members  map[string][]float64 // by group
+	Lag      map[string][]float64 // records, by group: finer values for each of the others
+	Untold   []string             // what it has not, in words
+	Warnings []string             // signs that the values are incomplete
 }
 
 const (
@@ -39,6 +41,9 @@ const (
 	steps = 288
 	// finer is how many values of lag there are for one of traffic: a group may be behind for a few minutes.
 	finer = 5
+	// enoughCoverage is the fraction of the requested times at which a metric must have samples to
+	// count as complete. It allows for restarts of an exporter, and for 1 h of downtime in a day.
+	enoughCoverage = 0.95
 )
 
 // A span is the times at which values are asked for.
@@ -54,6 +59,7 @@ func Ask(ctx context.Context, p *Prometheus, q Question) (*Past, error) {
 	coarse := span{to.Add(-steps * every), to, every}
 	fine := span{coarse.from, coarse.to, every / finer}
 	past := &Past{Begins: coarse.from, Every: every}
+	p.warnings = nil
 	// Of a counter the growth is asked for since the value before or, where those are close together, over
 	// five minutes, in which any exporter is asked several times.
 	grown := "rate(%s[" + strconv.Itoa(int(max(every, 5*time.Minute).Seconds())) + "s])"
@@ -70,41 +76,40 @@ func Ask(ctx context.Context, p *Prometheus, q Question) (*Past, error) {
 		{"the members of groups", working(), 1, "%s", coarse, q.Groups, &past.Members},
 		{"the lag of groups", behind(), 1, "%s", fine, q.Groups, &past.Lag},
 	} {
+		var best metric
+		covered := 0.0
 		for _, m := range one.names {
-			found, err := p.look(ctx, one.at, m, one.how, q.Labels, one.known, one.most)
+			found, err := p.look(ctx, one.at, m, one.how, q.Labels, one.known)
 			if err != nil {
 				return nil, err
 			}
-			if *one.to = found; len(found) > 0 {
+			if c := coverage(found); c > covered {
+				best, covered, *one.to = m, c, found
+			}
+			if covered >= enoughCoverage {
 				break
 			}
 		}
-		if len(*one.to) == 0 && len(one.known) > 0 {
-			past.Untold = append(past.Untold, one.what+": Prometheus has none of this cluster under a name of the usual exporters")
+		if covered == 0 {
+			if len(one.known) > 0 {
+				past.Untold = append(past.Untold, one.what+": Prometheus has none of this cluster under a name of the usual exporters")
+			}
+			continue
+		}
+		if err := p.rejectDuplicates(ctx, coarse, best, q.Labels, one.known, one.most); err != nil {
+			return nil, err
+		}
+		if covered < enoughCoverage {
+			past.Warnings = append(past.Warnings, fmt.Sprintf("Prometheus has samples of %s for only %.0f%% of the requested time", best.name, math.Ceil(100*covered)))
 		}
 	}
+	past.Warnings = slices.Concat(p.warnings, past.Warnings)
 	return past, nil
 }
 
-// look is what a metric says of things that the cluster has. Series that are there several times are refused, as
-// where two clusters have a topic of one name or two exporters watch one cluster: their sum would be nobody's.
-func (p *Prometheus) look(ctx context.Context, at span, m metric, how, labels string, known []string, most int) (map[string][]float64, error) {
-	selected := m.selecting(labels)
-	by := m.of
-	if m.part != "" {
-		by, most = by+", "+m.part, 1
-	}
-	there, err := p.ask(ctx, span{at.to, at.to, at.every}, fmt.Sprintf("max by (%s) (count by (%s) (%s))", m.of, by, selected))
-	if err != nil || len(there) == 0 {
-		return nil, err
-	}
-	for i := range there {
-		name := there[i].Metric[m.of]
-		if slices.Contains(known, name) && len(there[i].Values) > 0 && number(there[i].Values[0]) > float64(most) {
-			return nil, fmt.Errorf("Prometheus has %s of %s several times, as where two clusters have it or two exporters watch one; say whose counts, as in --prometheus-labels 'cluster=\"a\"'", m.name, name)
-		}
-	}
-	all, err := p.ask(ctx, at, fmt.Sprintf("sum by (%s) (%s)", m.of, fmt.Sprintf(how, selected)))
+// look returns the values of a metric for the known topics or groups.
+func (p *Prometheus) look(ctx context.Context, at span, m metric, how, labels string, known []string) (map[string][]float64, error) {
+	all, err := p.ask(ctx, at, fmt.Sprintf("sum by (%s) (%s)", m.of, fmt.Sprintf(how, m.selecting(labels))))
 	found := map[string][]float64{}
 	for i := range all {
 		if name := all[i].Metric[m.of]; slices.Contains(known, name) {
@@ -112,6 +117,42 @@ func (p *Prometheus) look(ctx context.Context, at span, m metric, how, labels st
 		}
 	}
 	return found, err
+}
+
+// coverage returns the fraction of the times at which at least one of the series has a value.
+func coverage(series map[string][]float64) float64 {
+	seen, times := map[int]bool{}, 1
+	for _, name := range slices.Sorted(maps.Keys(series)) {
+		times = len(series[name])
+		for i, v := range series[name] {
+			if !math.IsNaN(v) {
+				seen[i] = true
+			}
+		}
+	}
+	return float64(len(seen)) / float64(times)
+}
+
+// rejectDuplicates returns an error if a known topic or group has more series than one cluster
+// exports. This happens when two clusters have a topic of the same name or two exporters watch one
+// cluster, and it would make the sum too high.
+func (p *Prometheus) rejectDuplicates(ctx context.Context, over span, m metric, labels string, known []string, most int) error {
+	by, quantile := m.of, 0.99 // two exporters overlap for a moment when one replaces the other
+	if m.part != "" {
+		by, most = by+", "+m.part, 1
+	} else if most > 1 {
+		quantile = 0.5 // the cluster may have had more brokers for a while
+	}
+	query := fmt.Sprintf("max by (%s) (quantile_over_time(%g, count by (%s) (%s)[%.0fs:%.0fs]))",
+		m.of, quantile, by, m.selecting(labels), over.to.Sub(over.from).Seconds(), over.every.Seconds())
+	counts, err := p.ask(ctx, span{over.to, over.to, over.every}, query)
+	for i := range counts {
+		name := counts[i].Metric[m.of]
+		if slices.Contains(known, name) && len(counts[i].Values) > 0 && math.Floor(number(counts[i].Values[0])) > float64(most) {
+			return fmt.Errorf("Prometheus has %s of %s several times, as where two clusters have it or two exporters watch one; say whose counts, as in --prometheus-labels 'cluster=\"a\"'", m.name, name)
+		}
+	}
+	return err
 }
 
 // selecting is the metric with more labels.

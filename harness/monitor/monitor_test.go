@@ -93,7 +93,7 @@ scrape_configs: [{job_name: kafka, static_configs: [{targets: ["`+exporter.Liste
 func TestRealPrometheus(t *testing.T) {
 	now := time.Now().Truncate(time.Minute)
 	address := realPrometheus(t, day(now, "a")+day(now, "b"))
-	p, err := At(address, "")
+	p, err := At(address, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +140,7 @@ func TestLogins(t *testing.T) {
 	}))
 	t.Cleanup(server.Close)
 	for login, want := range map[string]string{"": "", "eyJ.a.b\n": "Bearer eyJ.a.b", "ops:pass:word\n": "Basic b3BzOnBhc3M6d29yZA=="} {
-		p, err := At(server.URL+"/prometheus", login)
+		p, err := At(server.URL+"/prometheus", login, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,9 +17,11 @@ import (
 // Source: prometheus.io/docs/prometheus/latest/querying/api, "Range queries" and "Range
 // vectors".
 type answer struct {
-	Status string
-	Error  string
-	Data   struct {
+	Status    string
+	Error     string
+	Warnings  []string
+	IsPartial bool // VictoriaMetrics: some storage nodes did not respond
+	Data      struct {
 		ResultType string
 		Result     json.RawMessage
 	}
@@ -44,15 +46,34 @@ func (s *Sample) UnmarshalJSON(text []byte) error {
 
 // readAnswer makes a table of an answer: a column for each series.
 func readAnswer(text string) (*Table, error) {
-	all, err := ReadSeries(text)
+	all, warnings, err := ReadSeries(text)
 	if err != nil {
 		return nil, err
 	}
-	return tableOf(all)
+	t, err := tableOf(all)
+	if err != nil {
+		return nil, err
+	}
+	t.Notes = append(t.Notes, warnings...)
+	return t, nil
+}
+
+// warnings returns a sentence for each sign that the answer is incomplete.
+func (a *answer) warnings() (all []string) {
+	for _, text := range a.Warnings {
+		// Prometheus 2 also lists hints here, such as that a metric without _total might not be a counter.
+		if !strings.HasPrefix(text, "PromQL info:") {
+			all = append(all, "Prometheus returned a warning: "+strings.Join(strings.Fields(text), " "))
+		}
+	}
+	if a.IsPartial {
+		all = append(all, "Prometheus returned a partial response, so some series or samples are missing")
+	}
+	return all
 }
 
 // ReadSeries reads an answer, or the series alone, which promtool prints.
-func ReadSeries(text string) ([]Series, error) {
+func ReadSeries(text string) (all []Series, warnings []string, err error) {
 	const wanted = "; save what /api/v1/query_range answers"
 	result := json.RawMessage(text)
 	if strings.HasPrefix(strings.TrimSpace(text), "{") {
@@ -60,19 +81,18 @@ func ReadSeries(text string) ([]Series, error) {
 		err := json.Unmarshal(result, &a)
 		switch {
 		case err != nil:
-			return nil, fmt.Errorf("line %d: no answer of Prometheus: %w%s", lineOf(text, err), err, wanted)
+			return nil, nil, fmt.Errorf("line %d: no answer of Prometheus: %w%s", lineOf(text, err), err, wanted)
 		case a.Error != "":
-			return nil, fmt.Errorf("the answer of a query that Prometheus has refused: %s", a.Error)
+			return nil, nil, fmt.Errorf("the answer of a query that Prometheus has refused: %s", a.Error)
 		case a.Data.ResultType != "matrix":
-			return nil, fmt.Errorf("an answer of type %q, which has no values over time%s", a.Data.ResultType, wanted)
+			return nil, nil, fmt.Errorf("an answer of type %q, which has no values over time%s", a.Data.ResultType, wanted)
 		}
-		result = a.Data.Result
+		result, warnings = a.Data.Result, a.warnings()
 	}
-	var all []Series
 	if err := json.Unmarshal(result, &all); err != nil {
-		return nil, fmt.Errorf("no series of Prometheus: %w%s", err, wanted)
+		return nil, nil, fmt.Errorf("no series of Prometheus: %w%s", err, wanted)
 	}
-	return all, nil
+	return all, warnings, nil
 }
 
 // lineOf is the line at which JSON is broken, as far as the error tells.
