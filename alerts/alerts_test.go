@@ -168,9 +168,9 @@ func TestWhatRulesSeeOfAnIncident(t *testing.T) {
 	}{
 		{`expr: 'up{job="kafka", pod="main-kafka-2"} == 0'`, 0, 0},
 		{`expr: up == 0, for: 30s`, 30, 30},
-		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 3`, 7, 11}, // the session of 9 s, from the last heartbeat
-		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 11},
-		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160}, // 100 s of records, less up to 5 s that were not committed
+		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // the session of 9 s, from the last heartbeat
+		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26}, // the exporter refreshes its metadata at every second scrape
+		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // 100 s of records, less up to 5 s that were not committed
 		{`expr: kafka_burrow_total_lag > 3000 and on () kminion_kafka_consumer_group_topic_lag > 3000`, 155, 160},
 		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // its session of 45 s
 		{`expr: 'sum(rate(kafka_topic_partition_current_offset[5m])) < 25'`, math.NaN(), 0},

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/alerts"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/quality"
+	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -71,19 +72,20 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Harm, f.Noticed, said)
 		}
 	}
-	if q.False() > 0 || len(q.Failures) < 13 || len(q.Rules) != 9 {
+	if q.False() > 0 || len(q.Failures) < 13 || len(q.Rules) != 10 {
 		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v", q.False(), len(q.Rules), len(q.Failures), q.Skipped)
 	}
+	checkQuietDuringReassignment(t, text)
 
 	rules, _ := alerts.Read([]scenarios.RuleFile{{Text: `groups: [{name: g, rules: [
   {alert: Loud, expr: sum(kafka_consumergroup_lag) > 1, for: 1m},
   {alert: ByBroker, expr: kafka_server_replicamanager_underreplicatedpartitions > 0},
-  {alert: ByExporter, expr: kafka_topic_partition_under_replicated_partition > 0}]}]`}})
+  {alert: ByPartition, expr: kafka_cluster_partition_underreplicated > 0}]}]`}})
 	if q, err = d.Judge(t.Context(), rules); err != nil {
 		t.Fatal(err)
 	}
 	dead := q.Failures[slices.IndexFunc(q.Failures, func(f quality.Failure) bool { return f.Name == "all consumers die" })]
-	if !q.Rules[0].Always || dead.Noticed || q.Rules[1].False == 0 || len(q.Same) != 1 || !slices.Equal(q.Same[0], []string{"ByBroker", "ByExporter"}) ||
+	if !q.Rules[0].Always || dead.Noticed || q.Rules[1].False == 0 || len(q.Same) != 1 || !slices.Equal(q.Same[0], []string{"ByBroker", "ByPartition"}) ||
 		math.IsNaN(float64(q.Failures[0].First.After.P50)) {
 		t.Errorf("a rule that always fires tells of nothing, and two on the ISR say the same and fire at restarts; got %+v", q)
 	}
@@ -98,5 +100,37 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	}
 	if out, err := exec.CommandContext(t.Context(), promtool, "check", "rules", "--lint-fatal", file).CombinedOutput(); err != nil {
 		t.Errorf("promtool: %v\n%s", err, out)
+	}
+}
+
+// checkQuietDuringReassignment fails if a generated rule fires for a healthy cluster with a KIP-848
+// group and a reassignment that lasts longer than any rule's for period.
+func checkQuietDuringReassignment(t *testing.T, generated string) {
+	t.Helper()
+	const control = `  - {name: control, rules: [{alert: Reassigning, for: 10m, expr: kafka_topic_partition_under_replicated_partition > 0}]}`
+	rules, problems := alerts.Read([]scenarios.RuleFile{{Text: generated + control}})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	spec, problems := scenarios.Parse("shop", []byte(`scenario: shop
+duration: 1 h
+replications: 1
+cluster: {brokers: 4}
+topics: [{name: orders, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}]
+producers: [{name: checkout, topic: orders, rate: 40/s, record_size: 10 KB, config: {acks: 1}}]
+consumers: [{group: billing, topics: [orders], members: 3, protocol: consumer, processing: {time: 10 ms}}]
+faults: [{at: 30 min, kind: reassign, topics: [orders], to: [2, 3, 4], throttle: 400 KB/s}]
+`), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "flow", Workers: 1, Incidents: 1, Alerts: rules.Evaluate})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, a := range result.ByName(set.Alerts) {
+		if (a.Fired > 0) != (a.Rule == "Reassigning") || a.Blind {
+			t.Errorf("during a reassignment, %s fired in %d runs; it has no series: %v", a.Rule, a.Fired, a.Blind)
+		}
 	}
 }

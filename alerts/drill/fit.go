@@ -121,7 +121,7 @@ func (x *fitting) quiet(row int) float64 {
 	switch {
 	case x.kind != state:
 		return max(leastMargin*worst, x.least)
-	case worst > 0 || x.blips && row == 0:
+	case worst > 0 || row < x.leastFor:
 		return math.Inf(1)
 	}
 	return 0

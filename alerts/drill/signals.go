@@ -16,6 +16,7 @@ const (
 	uncleanElection   = "KafkaUncleanElection"
 	noController      = "KafkaNoActiveController"
 	brokerDown        = "KafkaDown"
+	exporterDown      = "KafkaExporterDown"
 	underMinISR       = "KafkaUnderMinISR"
 	underReplicated   = "KafkaUnderReplicated"
 	topicSilent       = "KafkaTopicSilent"
@@ -30,7 +31,7 @@ type signal struct {
 	expr     string            // of a state: the whole condition; else what is held against a threshold
 	kind     kind
 	least    float64 // threshold
-	blips    bool    // it is true for some seconds now and then, which no day shows
+	leastFor int     // scrapes: the condition holds this long now and then, although no simulated day shows it
 	severity string
 	happened string // a template
 	first    string // what to do
@@ -83,7 +84,7 @@ func (d *Drill) window() string { return promDuration(max(time.Minute, 4*d.base.
 func (d *Drill) ofCluster(c int) []signal {
 	jmx := func(name string) string { return d.selector(name, scenarios.JobKafka, c) }
 	subject := d.inCluster(c)
-	return []signal{
+	all := []signal{
 		{
 			name: offlinePartitions, subject: subject, expr: "max(" + jmx("kafka_controller_kafkacontroller_offlinepartitionscount") + ") > 0", severity: "critical",
 			happened: "{{ $value }} partitions have no leader: nobody can write or read them.",
@@ -94,7 +95,7 @@ func (d *Drill) ofCluster(c int) []signal {
 			happened: "A replica that was not in sync became leader: acknowledged records may be gone.",
 			first:    "Find the partitions in the controller's log, and tell their producers from when on to send again.",
 		}, {
-			name: noController, subject: subject, blips: true, severity: "critical",
+			name: noController, subject: subject, leastFor: 1, severity: "critical",
 			expr:     "(sum(" + jmx("kafka_controller_kafkacontroller_activecontrollercount") + ") or vector(0)) != 1",
 			happened: "The cluster has {{ $value }} active controllers: no leader is elected when a broker fails.",
 			first:    "Bring back a majority of the controllers; kafka-metadata-quorum.sh describe --status shows who is missing. Restart no broker meanwhile.",
@@ -104,25 +105,37 @@ func (d *Drill) ofCluster(c int) []signal {
 			first:    "See whether its process runs and what its log ends with. Restart no other broker until it is back in sync.",
 		},
 	}
+	if !slices.ContainsFunc(d.base.Groups, func(g scenarios.Group) bool { return g.Cluster == c }) {
+		return all // only the lag rules read kafka_exporter
+	}
+	// After a broker stops responding, the exporter hangs for one or two of its timeouts and then recovers.
+	return append(all, signal{
+		name: exporterDown, subject: subject, expr: d.selector("up", scenarios.JobExporter, c) + " == 0", severity: "warning",
+		leastFor: max(1, int(2*scrape.ExporterTimeout/d.base.Scrape.Every())),
+		happened: "Prometheus cannot scrape kafka_exporter, so the consumer lag alerts cannot fire.",
+		first:    "Check that the exporter is running. It hangs while a broker in the cluster's metadata does not respond to it.",
+	})
 }
 
 func (d *Drill) ofTopic(t int) (all []signal) {
 	topic := &d.base.Topics[t]
 	label := scenarios.Label{Name: "topic", Value: topic.Name}
 	subject := append(d.inCluster(topic.Cluster), label)
-	exported := func(name string) string {
-		return d.selector("kafka_topic_partition_"+name, scenarios.JobExporter, topic.Cluster, label)
+	// These rules read the brokers' own metrics. kafka_exporter counts a reassignment as under-replication,
+	// and hangs when a broker stops responding.
+	anyPartition := func(name string) string {
+		return "sum(" + d.selector("kafka_cluster_partition_"+name, scenarios.JobKafka, topic.Cluster, label) + ") > 0"
 	}
 	if least := topic.EffectiveMinISR(); least > 1 {
 		all = append(all, signal{
-			name: underMinISR, subject: subject, expr: fmt.Sprintf("min(%s) < %d", exported("in_sync_replica"), least), severity: "critical",
-			happened: fmt.Sprintf("A partition of %s has {{ $value }} of the %d replicas in sync that it needs: acks=all is refused, and consumers see nothing new.", topic.Name, least),
+			name: underMinISR, subject: subject, expr: anyPartition("underminisr"), severity: "critical",
+			happened: fmt.Sprintf("{{ $value }} partitions of %s have fewer than %d in-sync replicas: writes with acks=all are rejected, and consumers get no new records.", topic.Name, least),
 			first:    "Bring back the brokers that kafka-topics.sh --describe --under-min-isr-partitions lacks in the ISR, before producers give up.",
 		})
 	}
 	if topic.ReplicationFactor > 1 {
 		all = append(all, signal{
-			name: underReplicated, subject: subject, expr: "sum(" + exported("under_replicated_partition") + ") > 0", severity: "warning",
+			name: underReplicated, subject: subject, expr: anyPartition("underreplicated"), severity: "warning",
 			happened: "{{ $value }} partitions of " + topic.Name + " have lacked a replica for longer than a restart takes.",
 			first:    "Find the broker that they have in common with kafka-topics.sh --describe --under-replicated-partitions, and look at its process, disk and network.",
 		})

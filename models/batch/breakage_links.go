@@ -35,6 +35,7 @@ func (w *breakage) beginLinkFault(now sim.Time, i int32, f *scenarios.Fault, a *
 	}
 	w.linkFaults++
 	if cuts(f) {
+		w.scraper.cut(i, sides)
 		w.afterCut(now)
 	}
 }

@@ -22,6 +22,7 @@ func (w *logs) appendLeader(now sim.Time, r replicaID, id batchID) sim.Time {
 	w.rollIfDue(now, rep, batch)
 	w.brokers[rep.broker].disk += int64(batch.bytes)
 	rep.log.append(rep.epoch, id, batch.count, int64(batch.bytes), w.brokers[rep.broker].disk)
+	w.scraper.appended(rep.partition, batch.count)
 	if batch.appended < 255 {
 		batch.appended++
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -31,6 +32,14 @@ type scraper struct {
 	changes partitionMeter // which counts those of each partition
 	sent    []int64        // by producer
 	threads []host.Threads // by broker, at the last scrape
+	appends []int64        // records that leaders have appended, by partition
+	cuts    []clientCut
+}
+
+// A clientCut is a network fault that separates nodes from all clients, and so from the exporters.
+type clientCut struct {
+	fault int32
+	nodes []nodeID
 }
 
 // begin lays out the lines of a world that has not begun.
@@ -42,6 +51,8 @@ func (s *scraper) begin(w *world) {
 	given.Faults = w.plan.spec.Faults
 	s.run = scrape.Run{Spec: &given, Clock: scrape.NewClock(&given, w.seed), Sent: make([]scrape.Line, len(given.Producers)), Groups: make([]scrape.Group, len(given.Groups))}
 	s.changes.partitions = make([]partitionCounts, len(w.plan.partitions))
+	s.appends = make([]int64, len(w.plan.partitions))
+	scrape.AddInternalTopics(&s.run, w.seed, controller.PlaceReplicas)
 	s.sent, s.threads = make([]int64, len(w.plan.spec.Producers)), make([]host.Threads, w.plan.brokers)
 	for n := range w.plan.servers {
 		node := scrape.Node{ID: n + 1, Broker: n < w.plan.brokers, Controller: slices.Contains(w.plan.voters, n)}
@@ -76,9 +87,53 @@ func (s *scraper) acked(producer int, records int32) {
 	}
 }
 
+// appended counts records that a partition's leader has appended.
+func (s *scraper) appended(p kafka.PartitionID, records int32) {
+	if s != nil {
+		s.appends[p] += int64(records)
+	}
+}
+
+// cut records a network fault that blocks all traffic between its sides.
+func (s *scraper) cut(fault int32, sides [2]linkSide) {
+	for i := range sides {
+		if s != nil && sides[1-i].allClients {
+			s.cuts = append(s.cuts, clientCut{fault, sides[i].nodes})
+		}
+	}
+}
+
+// trackStalls records when brokers stop responding to clients. It runs at every tick, because a
+// stall may begin and end between two scrapes.
+func (s *scraper) trackStalls(w *world, at time.Duration) {
+	s.cuts = slices.DeleteFunc(s.cuts, func(c clientCut) bool { return len(w.faults.active[c.fault].links) == 0 })
+	for b := range nodeID(w.plan.brokers) {
+		process, node, fenced := &w.processes[b], &s.run.Nodes[b], w.control.peers[b].fenced
+		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.cuts, func(c clientCut) bool { return slices.Contains(c.nodes, b) })
+		if n := len(node.Stalls); n == 0 || node.Stalls[n-1].To != scenarios.Forever {
+			if stalled && !fenced { // clients do not connect to a broker that is already fenced
+				node.Stalls = append(node.Stalls, scrape.Stall{From: at, To: scenarios.Forever, Fenced: scenarios.Forever})
+			}
+			continue
+		}
+		switch open := &node.Stalls[len(node.Stalls)-1]; {
+		case !stalled, !fenced && open.Fenced != scenarios.Forever: // a broker that is unfenced again starts a new stall
+			open.To = at
+		case fenced:
+			open.Fenced = min(open.Fenced, at)
+		}
+	}
+}
+
 // tick scrapes when that is due.
 func (s *scraper) tick(w *world, now sim.Time) {
-	if s == nil || s.next >= s.run.Count {
+	if s == nil {
+		return
+	}
+	if at := sinceStart(now); at >= 0 {
+		s.trackStalls(w, at)
+	}
+	if s.next >= s.run.Count {
 		return
 	}
 	due := s.run.At(s.next)
@@ -111,6 +166,7 @@ func (s *scraper) node(w *world, now sim.Time, n nodeID) {
 		return
 	}
 	node.Fenced.Add(k, scrape.Flag(w.control.peers[n].fenced))
+	node.Incarnation.Add(k, float64(w.incarnation(n)))
 	node.State.Add(k, [...]float64{lifeStarting: scrape.Starting, lifeRunning: scrape.Running, lifeStopping: scrape.Stopping}[w.brokers[n].life])
 	threads, before, config := w.machines.host.Threads(now, int(n)), s.threads[n], &w.plan.cluster.Config
 	node.HandlersIdle.Add(k, threads.IO.Idle(before.IO, now.Sub(before.At), config.IOThreads))
@@ -140,12 +196,14 @@ func (s *scraper) partition(w *world, id kafka.PartitionID) {
 	}
 	add(&p.Leader, leader)
 	add(&p.End, end)
+	add(&p.Appended, float64(s.appends[id]))
 	first, replicas := kafka.ReplicaIndex(0), len(w.assigned[id])-image.Absent.Len()-image.Adding.Len() // as Kafka counts for under-replication
 	for image.Absent.Has(first) {
 		first++
 	}
 	add(&p.Preferred, float64(w.assigned[id][first]-1))
 	add(&p.Replicas, float64(replicas))
+	add(&p.Adding, float64(image.Adding.Len()))
 	add(&p.InSync, float64(image.ISR.Len()))
 	add(&p.MinISR, float64(scenarios.EffectiveMinISR(w.control.minISR[p.Topic], replicas)))
 	add(&p.Shrinks, float64(counts.shrinks))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/price"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/scrape"
@@ -75,6 +76,7 @@ func (s *scraper) finish(d *day, watches []watch) {
 	}
 	s.nodes(d)
 	s.threads(d, watches)
+	scrape.AddInternalTopics(&s.run, d.seed, controller.PlaceReplicas)
 	for i := range d.streams {
 		brought := make([]float64, s.run.Count)
 		for k := 1; k < len(brought); k++ {
@@ -107,12 +109,32 @@ func (s *scraper) finish(d *day, watches []watch) {
 func (d *day) fenced(b *breakage) span {
 	x := span{b.at, b.recovered()}
 	if b.kind != scenarios.BrokerStop {
-		x.from = b.at.Add(d.spec.Clusters[d.cluster.clusterOf(b.brokers[0])].Config.SessionTimeout)
+		cluster := d.cluster.clusterOf(b.brokers[0])
+		x.from = d.nextQuorum(cluster, b.at.Add(d.spec.Clusters[cluster].Config.SessionTimeout))
 	}
 	if b.kind != scenarios.BrokerPause && x.to != sim.Never {
 		x.to = x.to.Add(d.cluster.nodes[b.brokers[0]-1].Hardware.CleanLoad.Median)
 	}
 	return x
+}
+
+// nextQuorum returns the first time, from the given one on, at which a majority of a cluster's
+// controllers is running. It returns sim.Never if there is no such time.
+func (d *day) nextQuorum(cluster int, at sim.Time) sim.Time {
+	for at != sim.Never {
+		var down []int
+		next := sim.Never
+		for i := range d.broken {
+			if b := &d.broken[i]; d.cluster.clusterOf(b.brokers[0]) == cluster && b.at <= at && at < b.ends() {
+				down, next = slices.Concat(down, b.voters, d.cluster.combined(d.spec, b)), min(next, b.ends())
+			}
+		}
+		if slices.Sort(down); 2*len(slices.Compact(down)) < d.spec.Clusters[cluster].Voters() {
+			break
+		}
+		at = next
+	}
+	return at
 }
 
 // during is a line that has one value in some spans, and another one else.
@@ -133,14 +155,30 @@ func (s *scraper) during(spans []span, then, otherwise float64) scrape.Line {
 func (s *scraper) nodes(d *day) {
 	for b, broker := range d.cluster.nodes {
 		var away, fenced, starts []span
+		var restarts []sim.Time
+		var stalls []scrape.Stall
 		for i := range d.broken {
-			if x := &d.broken[i]; slices.Contains(x.brokers, kafka.BrokerID(b+1)) {
-				away, fenced, starts = append(away, span{x.at, x.ends()}), append(fenced, d.fenced(x)), append(starts, span{x.ends(), d.fenced(x).to})
+			x := &d.broken[i]
+			if !slices.Contains(x.brokers, kafka.BrokerID(b+1)) {
+				continue
+			}
+			out := d.fenced(x)
+			away, fenced, starts = append(away, span{x.at, x.ends()}), append(fenced, out), append(starts, span{x.ends(), out.to})
+			if x.kind != scenarios.BrokerPause {
+				restarts = append(restarts, x.ends())
+			}
+			if x.kind == scenarios.BrokerPause || x.kind == scenarios.MachineLoss || x.kind == scenarios.RackLoss {
+				stalls = append(stalls, scrape.Stall{From: time.Duration(x.at), To: time.Duration(x.ends()), Fenced: time.Duration(out.from)})
 			}
 		}
+		slices.Sort(restarts)
 		s.run.Nodes = append(s.run.Nodes, scrape.Node{
-			Cluster: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, Broker: true,
+			Cluster: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, Broker: true, Stalls: stalls,
 			Up: s.during(away, 0, 1), Fenced: s.during(fenced, 1, 0), State: s.during(starts, scrape.Starting, scrape.Running),
+			Incarnation: s.stepped(restarts, func(at sim.Time) float64 {
+				n, _ := slices.BinarySearch(restarts, at+1)
+				return float64(n)
+			}),
 		})
 	}
 	s.controllers(d)

@@ -1,12 +1,14 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/reports/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -42,8 +44,10 @@ func (s *scraper) partition(d *day, p int32, reigns []reign) scrape.Partition {
 			return total
 		})
 	}
+	uncommitted, unappended := h.stalls(t)
 	out := scrape.Partition{
-		Topic: t, Number: number, Leader: s.stepped(changes, h.leader), InSync: s.stepped(changes, h.inSync), End: s.end(d, p),
+		Topic: t, Number: number, Leader: s.stepped(changes, h.leader), InSync: s.stepped(changes, h.inSync), Adding: s.stepped(changes, h.adding),
+		End: s.records(d, p, uncommitted), Appended: s.records(d, p, unappended),
 		Preferred: s.stepped(changes, func(at sim.Time) float64 { return float64(h.placed(at)[0] - 1) }),
 		Replicas:  s.stepped(changes, func(at sim.Time) float64 { return float64(len(h.placed(at))) }), MinISR: scrape.Flat(float64(h.minISR)),
 		Shrinks: count(func(b *blow) (float64, time.Duration) { return b.Shrinks, b.Shrunk }),
@@ -75,6 +79,16 @@ func (h *history) placed(at sim.Time) []kafka.BrokerID {
 	return placed
 }
 
+// adding is the number of replicas that a running reassignment adds to the partition.
+func (h *history) adding(at sim.Time) float64 {
+	for i := range h.shifts {
+		if x := &h.shifts[i]; x.begun <= at && at < x.at {
+			return float64(len(x.gains()))
+		}
+	}
+	return 0
+}
+
 // ever are the brokers that have one at some time.
 func (h *history) ever() []kafka.BrokerID {
 	all := slices.Clone(h.first)
@@ -97,7 +111,7 @@ func (h *history) changes() (all []sim.Time) {
 		all = append(all, r.from, r.to)
 	}
 	for i := range h.shifts {
-		all = append(all, h.shifts[i].at)
+		all = append(all, h.shifts[i].begun, h.shifts[i].at)
 	}
 	ever := h.ever()
 	for i := range h.broken {
@@ -157,34 +171,61 @@ func (h *history) inSync(at sim.Time) float64 {
 	return float64(min(max(there, least), most))
 }
 
-// end is a partition's high watermark: what its streams have brought, but for what waits for an answer.
-func (s *scraper) end(d *day, p int32) scrape.Line {
+// stalls returns the periods in which the partition's high watermark does not advance, and those in
+// which its leader does not append the records of a producer that does not use acks=all. With an ISR
+// below min.insync.replicas, the high watermark stops but the leader still appends such records.
+func (h *history) stalls(topic int) (uncommitted, unappended func(*stream) []span) {
+	hasAcksAll := slices.ContainsFunc(h.byTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenarios.AcksAll })
+	var highWatermark, acksAll, others []span
+	for i := range h.blows {
+		b := &h.blows[i]
+		writes := span{b.at.Add(b.Writes.From), b.at.Add(b.Writes.To)} // the longest stall of any producer
+		belowMinISR := span{b.at.Add(b.Shrunk), b.at.Add(b.Shrunk).Add(b.UnderMinISR)}
+		highWatermark, acksAll = append(highWatermark, writes, belowMinISR), append(acksAll, writes, belowMinISR)
+		if hasAcksAll {
+			writes.to = min(writes.to, b.at.Add(max(b.Failover, b.Leaderless)))
+		}
+		others = append(others, writes)
+	}
+	return func(*stream) []span { return highWatermark }, func(s *stream) []span {
+		if s.config.Acks == scenarios.AcksAll {
+			return acksAll
+		}
+		return others
+	}
+}
+
+// records counts the records that producers have offered to a partition. During one of its stalls,
+// a stream adds nothing; it catches up when the stall ends.
+func (s *scraper) records(d *day, p int32, stalls func(*stream) []span) scrape.Line {
 	topic, number := d.cluster.topicOf(p)
-	streams, blows := d.byTopic[topic], s.blows[p]
-	shares := make([]float64, len(streams))
+	streams := d.byTopic[topic]
+	shares, stalled := make([]float64, len(streams)), make([][]span, len(streams))
 	for i, stream := range streams {
 		shares[i] = d.streams[stream].share(number)
+		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b span) int { return cmp.Compare(b.from, a.from) })
 	}
-	if len(streams) == 1 && len(blows) == 0 { // as most are, and asked for millions of times
+	if len(streams) == 1 && len(stalled[0]) == 0 { // the common case, which is evaluated millions of times
 		share, brought := shares[0], s.brought[streams[0]]
 		return scrape.Flowing(func(k int) float64 { return math.Floor(share * brought[max(k, 0)]) })
 	}
 	return scrape.Flowing(func(k int) float64 {
 		k = max(k, 0)
-		until, end := s.at(k), 0.0
-		for i := len(blows) - 1; i >= 0; i-- {
-			if b := &blows[i]; b.at.Add(b.Writes.From) < until && until < b.at.Add(b.Writes.To) {
-				until = b.at.Add(b.Writes.From)
-			}
-		}
+		total := 0.0
 		for i, stream := range streams {
-			if len(blows) > 0 && until != s.at(k) {
-				end += shares[i] * d.streams[stream].records(0, max(until, 0))
+			until := s.at(k)
+			for _, x := range stalled[i] { // latest first, so that overlapping stalls chain
+				if x.from < until && until < x.to {
+					until = x.from
+				}
+			}
+			if until == s.at(k) {
+				total += shares[i] * s.brought[stream][k]
 			} else {
-				end += shares[i] * s.brought[stream][k]
+				total += shares[i] * d.streams[stream].records(0, max(until, 0))
 			}
 		}
-		return math.Floor(end)
+		return math.Floor(total)
 	})
 }
 

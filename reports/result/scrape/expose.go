@@ -25,6 +25,10 @@ type Exposition struct {
 	ends    []Line // by partition, with their past
 	reached []Line // by partition: its leader answers
 	alive   []Line // by cluster: some broker answers
+
+	responds     []Line          // by node: it responds to clients
+	exporters    []kafkaExporter // by cluster
+	withInternal []Partition     // Partitions, followed by those of the internal topics
 }
 
 // A row is a series before it has its labels.
@@ -41,21 +45,26 @@ const exporter = -1
 // Expose prepares a run's series.
 func Expose(run *Run) *Exposition {
 	e := &Exposition{Run: run}
+	for i := range run.Nodes {
+		e.responds = append(e.responds, e.responsive(&run.Nodes[i]))
+	}
 	for i := range run.Partitions {
 		p := &run.Partitions[i]
 		from := []Line{p.Leader}
 		for _, c := range p.Copies {
-			from = append(from, run.Nodes[c.Node].Up)
+			from = append(from, e.responds[c.Node])
 		}
 		e.ends = append(e.ends, run.grown(p.End, p.End))
 		e.reached = append(e.reached, Derived(func(k int) float64 {
 			leader := p.Leader.At(k)
-			return Flag(leader >= 0 && run.Nodes[int(leader)].Up.At(k) == 1)
+			return Flag(leader >= 0 && e.responds[int(leader)].At(k) == 1)
 		}, from...))
 	}
 	for c := range run.Spec.Clusters {
-		e.alive = append(e.alive, e.overBrokers(c, func(n *Node) Line { return n.Up }).is(func(up float64) bool { return up > 0 }))
+		e.alive = append(e.alive, e.overBrokers(c, e.responsive).is(func(up float64) bool { return up > 0 }))
+		e.exporters = append(e.exporters, e.newKafkaExporter(c))
 	}
+	e.withInternal = slices.Concat(run.Partitions, e.internalPartitions())
 	return e
 }
 
@@ -150,10 +159,18 @@ func (e *Exposition) ofCluster(cluster int, line Line, values ...string) row {
 
 // place is a partition's topic and number, as labels have them.
 func (e *Exposition) place(p *Partition) []string {
+	if p.internal != nil {
+		return []string{p.internal.name, strconv.Itoa(p.Number)}
+	}
 	return []string{e.Spec.Topics[p.Topic].Name, strconv.Itoa(p.Number)}
 }
 
-func (e *Exposition) clusterOf(p *Partition) int { return e.Spec.Topics[p.Topic].Cluster }
+func (e *Exposition) clusterOf(p *Partition) int {
+	if p.internal != nil {
+		return p.internal.cluster
+	}
+	return e.Spec.Topics[p.Topic].Cluster
+}
 
 // brokers are the places of all of them among the nodes.
 func (e *Exposition) brokers() []int {

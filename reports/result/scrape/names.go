@@ -1,6 +1,7 @@
 package scrape
 
 import (
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -33,8 +34,8 @@ func StreamLabels(spec *scenarios.Spec) []string {
 // Families is the table of names.
 func Families() []Family {
 	return slices.Concat(
-		[]Family{{Name: "up", Meaning: "1 while a target answers; a broker that is paused does not", rows: (*Exposition).up}},
-		of(scenarios.JobKafka, brokerFamilies()), of(scenarios.JobKafka, controllerFamilies()), of(scenarios.JobExporter, exporterFamilies()),
+		[]Family{{Name: "up", Meaning: "1 if the scrape succeeded; 0 for a broker that is down or paused, and for kafka_exporter while it hangs", rows: (*Exposition).up}},
+		of(scenarios.JobKafka, brokerFamilies()), of(scenarios.JobKafka, controllerFamilies()), of(scenarios.JobExporter, whileExporterIsUp(exporterFamilies())),
 		of(scenarios.JobBurrow, burrowFamilies()), of(scenarios.JobMinion, minionFamilies()), of(scenarios.JobKubelet, kubeletFamilies()),
 		of(scenarios.JobClients, []Family{
 			{Name: kafkas("records.acked", "producer") + "_total", Labels: []string{"client_id"}, Meaning: "records that a producer had acknowledged", rows: (*Exposition).sent},
@@ -62,7 +63,7 @@ func brokerFamilies() []Family {
 	const replicas, handlers = "kafka_server_replicamanager_", "kafka_server_kafkarequesthandlerpool_requesthandleravgidle"
 	const network = "kafka_network_socketserver_networkprocessoravgidle"
 	topic, partition := []string{"topic"}, []string{"topic", "partition"}
-	handlersIdle, networkIdle := ofBrokers(func(n *Node) Line { return n.HandlersIdle }), ofBrokers(func(n *Node) Line { return n.NetworkIdle })
+	handlersIdle, networkIdle := (*Exposition).handlersIdle, ofBrokers(func(n *Node) Line { return n.NetworkIdle })
 	return []Family{
 		{Name: kafkas("under_replicated", ""), Meaning: "partitions that a broker leads with fewer replicas in sync than assigned", rows: ofLeaders(underReplicated)},
 		{Name: kafkas("under_min_isr", ""), Meaning: "the same with fewer than min.insync.replicas", rows: ofLeaders(underMinISR)},
@@ -76,12 +77,12 @@ func brokerFamilies() []Family {
 		{Name: "kafka_cluster_partition_atminisr", Labels: partition, Meaning: "1 at the leader of one at min.insync.replicas", rows: ofCopies(atMinISR)},
 		{Name: "kafka_cluster_partition_insyncreplicascount", Labels: partition, Meaning: "the size of the ISR at the leader, 0 at followers", rows: ofCopies(inSync)},
 		{Name: "kafka_cluster_partition_replicascount", Labels: partition, Meaning: "replicas at the leader, 0 at followers", rows: ofCopies(assigned)},
-		{Name: kafkas("records.acked", "topic") + "_total", Labels: topic, Meaning: "records committed, by topic, and of all topics without that label", rows: takenIn(false)},
+		{Name: kafkas("records.acked", "topic") + "_total", Labels: topic, Meaning: "records that the broker appended as a leader, by topic; without the label, of all topics", rows: takenIn(false)},
 		{Name: "kafka_server_brokertopicmetrics_bytesin_total", Labels: topic, Meaning: "their bytes", rows: takenIn(true)},
 		{Name: "kafka_server_kafkaserver_brokerstate", Meaning: "1 starting, 3 running, 6 shutting down", rows: ofBrokers(func(n *Node) Line { return n.State })},
-		{Name: handlers + "percent", Meaning: "share of the time that I/O threads are idle, 0 to 1", rows: handlersIdle},
+		{Name: handlers + "percent", Meaning: "idle fraction of the I/O threads since the broker started (`MeanRate`), 0 to 1", rows: handlersIdle},
 		{Name: handlers + "_percent", Meaning: "the same in Strimzi", rows: handlersIdle},
-		{Name: network + "percent", Meaning: "the same of network threads", rows: networkIdle},
+		{Name: network + "percent", Meaning: "idle fraction of the network threads since the last scrape", rows: networkIdle},
 		{Name: network + "_percent", Meaning: "the same in Strimzi", rows: networkIdle},
 		{Name: "kafka_network_requestchannel_requestqueuesize", Meaning: "requests that wait for an I/O thread", rows: ofBrokers(func(n *Node) Line { return n.Queue })},
 		{Name: "kafka_log_log_size", Labels: partition, Meaning: "bytes of a replica", rows: (*Exposition).logSizes},
@@ -112,14 +113,14 @@ func exporterFamilies() []Family {
 		{Name: partitions + "current_offset", Labels: partition, Meaning: "the high watermark, while the leader answers", rows: ends(asks)},
 		{Name: partitions + "leader", Labels: partition, Meaning: "the leader's id, while there is one", rows: (*Exposition).leaders},
 		{Name: partitions + "leader_is_preferred", Labels: partition, Meaning: "1 where the preferred replica leads", rows: ofPartitions(preferred)},
-		{Name: partitions + "replicas", Labels: partition, Meaning: "replicas", rows: ofPartitions(assigned)},
+		{Name: partitions + "replicas", Labels: partition, Meaning: "replicas, including those that a reassignment adds", rows: ofPartitions(listed)},
 		{Name: partitions + "in_sync_replica", Labels: partition, Meaning: "the size of the ISR", rows: ofPartitions(inSync)},
-		{Name: partitions + "under_replicated_partition", Labels: partition, Meaning: "1 where that is less", rows: ofPartitions(underReplicated)},
+		{Name: partitions + "under_replicated_partition", Labels: partition, Meaning: "1 if the ISR lacks one of these replicas, so also during a reassignment", rows: ofPartitions(fewerInSyncThanListed)},
 		{Name: "kafka_consumergroup_current_offset", Labels: read, Meaning: "the committed offset, while the coordinator answers", rows: offsets(asks)},
 		{Name: "kafka_consumergroup_current_offset_sum", Labels: read[:2], Meaning: "its sum over a topic", rows: byTopic(offsets(asks))},
 		{Name: kafkas("lag.committed", "group"), Labels: read, Meaning: "high watermark minus committed offset, while leader and coordinator answer", rows: lags(asks)},
 		{Name: kafkas("lag.committed", "group") + "_sum", Labels: read[:2], Meaning: "its sum over a topic", rows: byTopic(lags(asks))},
-		{Name: "kafka_consumergroup_members", Labels: read[:1], Meaning: "members that the coordinator knows", rows: (*Exposition).members},
+		{Name: "kafka_consumergroup_members", Labels: read[:1], Meaning: "members of a classic group; 0 for a KIP-848 group", rows: describedMembers(0)},
 	}
 }
 
@@ -143,12 +144,13 @@ func minionFamilies() []Family {
 	const topic, group = "kminion_kafka_topic_", "kminion_kafka_consumer_group_"
 	partition, read := []string{"topic_name", "partition_id"}, []string{"group_id", "topic_name", "partition_id"}
 	return []Family{
-		{Name: "kminion_exporter_up", Meaning: "1 while some broker answers", rows: (*Exposition).answering},
+		{Name: "kminion_exporter_up", Meaning: "0 while any broker does not respond or any partition has no leader", rows: (*Exposition).minionUp},
 		{Name: topic + "partition_high_water_mark", Labels: partition, Meaning: "the high watermark, while the leader answers", rows: ends(asks)},
 		{Name: topic + "high_water_mark_sum", Labels: partition[:1], Meaning: "its sum over a topic", rows: byTopic(ends(asks))},
 		{Name: topic + "log_dir_size_total_bytes", Labels: partition[:1], Meaning: "bytes of all replicas of a topic", rows: (*Exposition).stored},
 		{Name: "kminion_kafka_broker_log_dir_size_total_bytes", Labels: []string{"broker_id"}, Meaning: "bytes of all replicas on a broker", rows: (*Exposition).logDirs},
-		{Name: group + "members", Labels: read[:1], Meaning: "members that the coordinator knows", rows: (*Exposition).members},
+		// KMinion sends DescribeGroups v6 and skips a group for which the response has an error (collect_consumer_groups.go).
+		{Name: group + "members", Labels: read[:1], Meaning: "members of a classic group; absent for a KIP-848 group", rows: describedMembers(math.NaN())},
 		{Name: group + "topic_offset_sum", Labels: read[:2], Meaning: "committed offsets, over a topic", rows: byTopic(offsets(asks))},
 		{Name: group + "topic_partition_lag", Labels: read, Meaning: "high watermark minus committed offset", rows: lags(asks)},
 		{Name: group + "topic_lag", Labels: read[:2], Meaning: "its sum over a topic", rows: byTopic(lags(asks))},

@@ -24,6 +24,15 @@ func offline(p *Partition) Line         { return compared(p.Leader, Flat(NoLeade
 func preferred(p *Partition) Line       { return compared(p.Leader, p.Preferred, equal) }
 func displaced(p *Partition) Line       { return compared(preferred(p), Flat(0), equal) }
 
+// listed is the number of replicas in a partition's metadata, which includes those that a
+// reassignment adds (KRaftMetadataCache). Brokers exclude them (Partition.isUnderReplicated).
+func listed(p *Partition) Line {
+	return Derived(func(k int) float64 { return p.Replicas.At(k) + p.Adding.At(k) }, p.Replicas, p.Adding)
+}
+
+// fewerInSyncThanListed is kafka_exporter's definition of under-replication.
+func fewerInSyncThanListed(p *Partition) Line { return compared(p.InSync, listed(p), less) }
+
 func (e *Exposition) stored() []row {
 	all := e.logSizes()
 	for i := range all {
@@ -49,7 +58,8 @@ func (e *Exposition) up() (all []row) {
 		all = append(all, row{node: i, cluster: e.Nodes[i].Cluster, line: e.Nodes[i].Up, job: scenarios.JobKafka})
 	}
 	for c := range e.Spec.Clusters {
-		for _, job := range []string{scenarios.JobExporter, scenarios.JobBurrow, scenarios.JobMinion} {
+		all = append(all, row{node: exporter, cluster: c, line: e.exporters[c].up, job: scenarios.JobExporter})
+		for _, job := range []string{scenarios.JobBurrow, scenarios.JobMinion} {
 			all = append(all, row{node: exporter, cluster: c, line: Flat(1), job: job})
 		}
 	}
@@ -65,6 +75,30 @@ func ofBrokers(of func(*Node) Line) rows {
 	}
 }
 
+// meanHandlersIdle is the MeanRate of RequestHandlerAvgIdlePercent: the idle fraction since the
+// broker's process started. A broker that has not restarted in the run has been running for Past.
+func (e *Exposition) meanHandlersIdle(n *Node) Line {
+	var means []float64
+	return Flowing(func(k int) float64 {
+		if means == nil {
+			scrapes := float64(Past / e.Step)
+			total := scrapes * n.HandlersIdle.At(e.calm())
+			for i := range e.Count {
+				if n.Incarnation.At(i) != n.Incarnation.At(i-1) {
+					total, scrapes = 0, 0
+				}
+				if n.Up.At(i) == 1 {
+					total, scrapes = total+n.HandlersIdle.At(i), scrapes+1
+				}
+				means = append(means, total/scrapes)
+			}
+		}
+		return means[min(max(k, 0), e.Count-1)]
+	})
+}
+
+func (e *Exposition) handlersIdle() []row { return ofBrokers(e.meanHandlersIdle)(e) }
+
 // atLeader is something of a partition while a broker leads it, and 0 while another one does.
 func atLeader(p *Partition, broker int, l Line) Line {
 	return Derived(func(k int) float64 {
@@ -78,8 +112,8 @@ func atLeader(p *Partition, broker int, l Line) Line {
 // byBroker adds up something of each replica, broker by broker.
 func (e *Exposition) byBroker(of func(*Partition, *Copy) Line) (all []row) {
 	lines := make([][]Line, len(e.Nodes))
-	for i := range e.Partitions {
-		p := &e.Partitions[i]
+	for i := range e.withInternal {
+		p := &e.withInternal[i]
 		for c := range p.Copies {
 			lines[p.Copies[c].Node] = append(lines[p.Copies[c].Node], of(p, &p.Copies[c]))
 		}
@@ -131,15 +165,16 @@ func countedByLeaders(count func(*Partition) Line) rows {
 	}
 }
 
-// endsWhileLed are the offsets of partitions, as far as each broker has added to them.
-func (e *Exposition) endsWhileLed() map[[2]int][]Line {
+// appendedWhileLed returns, for each partition, the records that each broker appended as its leader.
+func (e *Exposition) appendedWhileLed() map[[2]int][]Line {
 	lines := map[[2]int][]Line{} // by broker and topic
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
+		appended := e.grown(p.Appended, p.Appended)
 		for _, c := range p.Copies {
 			if slices.Contains(p.Leader.values, float64(c.Node)) {
 				at := [2]int{c.Node, p.Topic}
-				lines[at] = append(lines[at], whileLed(p, c.Node, e.ends[i]))
+				lines[at] = append(lines[at], whileLed(p, c.Node, appended))
 			}
 		}
 	}
@@ -149,7 +184,7 @@ func (e *Exposition) endsWhileLed() map[[2]int][]Line {
 // takenIn counts what has come to each broker as a leader: records, or their bytes.
 func takenIn(bytes bool) rows {
 	return func(e *Exposition) (all []row) {
-		lines := e.endsWhileLed()
+		lines := e.appendedWhileLed()
 		for _, b := range e.brokers() {
 			var topics []Line
 			for t := range e.Spec.Topics {
@@ -188,9 +223,9 @@ func RecordBytes(spec *scenarios.Spec, topic int) float64 {
 }
 
 // eachCopy has a row for each replica, at its broker.
-func (e *Exposition) eachCopy(of func(*Partition, *Copy) Line) (all []row) {
-	for i := range e.Partitions {
-		p := &e.Partitions[i]
+func (e *Exposition) eachCopy(partitions []Partition, of func(*Partition, *Copy) Line) (all []row) {
+	for i := range partitions {
+		p := &partitions[i]
 		for c := range p.Copies {
 			all = append(all, e.ofNode(p.Copies[c].Node, of(p, &p.Copies[c]), e.place(p)...))
 		}
@@ -200,12 +235,12 @@ func (e *Exposition) eachCopy(of func(*Partition, *Copy) Line) (all []row) {
 
 func ofCopies(of func(*Partition) Line) rows {
 	return func(e *Exposition) []row {
-		return e.eachCopy(func(p *Partition, c *Copy) Line { return atLeader(p, c.Node, of(p)) })
+		return e.eachCopy(e.withInternal, func(p *Partition, c *Copy) Line { return atLeader(p, c.Node, of(p)) })
 	}
 }
 
 func (e *Exposition) logSizes() []row {
-	return e.eachCopy(func(_ *Partition, c *Copy) Line { return c.Bytes })
+	return e.eachCopy(e.Partitions, func(_ *Partition, c *Copy) Line { return c.Bytes })
 }
 
 // disksAs are the bytes on each broker as somebody tells them who calls the broker by a label.
@@ -263,8 +298,8 @@ type census = func(e *Exposition, cluster int) Line
 func inPartitions(of func(*Partition) Line) census {
 	return func(e *Exposition, cluster int) Line {
 		var lines []Line
-		for i := range e.Partitions {
-			if p := &e.Partitions[i]; e.clusterOf(p) == cluster {
+		for i := range e.withInternal {
+			if p := &e.withInternal[i]; e.clusterOf(p) == cluster {
 				lines = append(lines, of(p))
 			}
 		}
@@ -276,13 +311,6 @@ func fenced(is float64) census {
 	return func(e *Exposition, cluster int) Line {
 		return e.overBrokers(cluster, func(n *Node) Line { return compared(n.Fenced, Flat(is), equal) })
 	}
-}
-
-func (e *Exposition) answering() (all []row) {
-	for c, alive := range e.alive {
-		all = append(all, row{node: exporter, cluster: c, line: alive})
-	}
-	return all
 }
 
 func ofControllers(count census) rows {
@@ -299,7 +327,7 @@ func ofControllers(count census) rows {
 func ofClusters(count census) rows {
 	return func(e *Exposition) (all []row) {
 		for c := range e.Spec.Clusters {
-			all = append(all, e.ofCluster(c, count(e, c)))
+			all = append(all, e.ofMetadata(c, count(e, c)))
 		}
 		return all
 	}
@@ -307,9 +335,9 @@ func ofClusters(count census) rows {
 
 func ofPartitions(of func(*Partition) Line) rows {
 	return func(e *Exposition) (all []row) {
-		for i := range e.Partitions {
-			p := &e.Partitions[i]
-			all = append(all, e.ofCluster(e.clusterOf(p), of(p), e.place(p)...))
+		for i := range e.withInternal {
+			p := &e.withInternal[i]
+			all = append(all, e.ofMetadata(e.clusterOf(p), of(p), e.place(p)...))
 		}
 		return all
 	}
@@ -392,14 +420,6 @@ func byTopic(of rows) rows {
 }
 
 func byGroup(of rows) rows { return func(e *Exposition) []row { return e.summed(of(e), 1) } }
-
-func (e *Exposition) members() (all []row) {
-	for g := range e.Groups {
-		spec := &e.Spec.Groups[g]
-		all = append(all, e.ofCluster(spec.Cluster, e.Groups[g].Members.where(e.Groups[g].Served), spec.Name))
-	}
-	return all
-}
 
 func (e *Exposition) sent() (all []row) {
 	for i, sent := range e.Sent {

@@ -18,6 +18,8 @@ import (
 type Clock struct {
 	Start, Step time.Duration // Start, that of scrape 0, is below 0
 	Count       int
+
+	metadataAge time.Duration // of kafka_exporter's metadata at scrape 0
 }
 
 // grain is what the times of scrapes are multiples of: the batch plane looks at itself so often.
@@ -28,7 +30,7 @@ func NewClock(spec *scenarios.Spec, seed uint64) Clock {
 	step := spec.Scrape.Every()
 	draws := rng.New(seed, "prometheus", "phase")
 	c := Clock{Start: draws.UniformDuration(0, min(step, spec.Duration)-1).Truncate(grain) - step, Step: step}
-	c.Count = c.From(spec.Duration)
+	c.Count, c.metadataAge = c.From(spec.Duration), draws.UniformDuration(0, metadataRefresh-1)
 	return c
 }
 
@@ -69,6 +71,8 @@ type Run struct {
 
 	// WithoutFaults simulates the same replication without its faults. It may be nil.
 	WithoutFaults func(context.Context) (*Run, error)
+
+	internal []internalTopic
 }
 
 // A Node is the process of a broker, of a controller or of both.
@@ -80,6 +84,9 @@ type Node struct {
 	Active Line // 1: it is the active controller
 	Fenced Line // 1: controllers have fenced the broker
 	State  Line // one of the broker's states below
+
+	Incarnation Line    // changes when the broker's process restarts
+	Stalls      []Stall // of the broker
 
 	HandlersIdle, NetworkIdle Line // share of the time of its I/O threads and network threads since the last scrape
 	Queue                     Line // requests that wait for an I/O thread
@@ -103,11 +110,15 @@ type Partition struct {
 	Topic, Number int
 
 	Leader, Preferred        Line // places in Run.Nodes, as controllers have registered them
-	Replicas, InSync, MinISR Line
+	Replicas, InSync, MinISR Line // Replicas excludes Adding, as the brokers' metrics do
+	Adding                   Line // replicas that a running reassignment adds
 	End                      Line // its high watermark
+	Appended                 Line // records that its leaders have appended, committed or not
 	Shrinks, Expands         Line // of its ISR, since the start
 	Unclean                  Line // elections
 	Copies                   []Copy
+
+	internal *internalTopic // if not nil, Topic, End and Appended are unset
 }
 
 // A Copy is a replica of a partition.
@@ -214,7 +225,7 @@ func (r *Run) well(k, before int) bool {
 		}
 	}
 	for i := range r.Partitions {
-		if p := &r.Partitions[i]; p.InSync.At(k) < min(p.InSync.At(before), p.Replicas.At(k)) {
+		if p := &r.Partitions[i]; p.InSync.At(k) < min(p.InSync.At(before), p.Replicas.At(k)) || p.Adding.At(k) > p.Adding.At(before) {
 			return false
 		}
 	}

@@ -1,0 +1,215 @@
+package scrape
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/moves"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// An internalTopic is __consumer_offsets or __transaction_state. Brokers, controllers and
+// kafka_exporter count its partitions like any others.
+//
+// The models simulate few of these partitions or none, so their state is derived from the state of
+// the brokers. They are treated as idle: a follower that has the leader's log end offset never
+// lags, so a replica is in the ISR exactly while its broker is unfenced and not shutting down.
+type internalTopic struct {
+	name            string
+	cluster, minISR int
+	placements      []placement // the initial one, then one per remove_broker fault, by time
+}
+
+// A placement lists the replicas of each partition from a scrape on, as indices in Run.Nodes.
+type placement struct {
+	from     int
+	replicas [][]int
+}
+
+// A Placer assigns the replicas of a new topic to broker ids, as controller.PlaceReplicas does.
+type Placer[B moves.ID] func(racks []string, partitions, replicationFactor int, draw func(n int) int) [][]B
+
+// AddInternalTopics adds the internal topics that the scenario's clients cause Kafka to create.
+func AddInternalTopics[B moves.ID](r *Run, seed uint64, place Placer[B]) {
+	firstNode := 0
+	for c := range r.Spec.Clusters {
+		cluster := &r.Spec.Clusters[c]
+		var racks []string
+		for _, b := range cluster.Founders() {
+			racks = append(racks, b.Rack)
+		}
+		add := func(name string, partitions, replicationFactor, minISR int) {
+			if replicationFactor > len(racks) || slices.ContainsFunc(r.Spec.Topics, func(t scenarios.Topic) bool { return t.Name == name }) {
+				return
+			}
+			// The batch model places the partitions that it simulates with the same random stream.
+			draws := rng.New(seed, "topic/"+name, "placement")
+			placed := place(racks, partitions, replicationFactor, draws.IntN)
+			r.internal = append(r.internal, internalTopic{name, c, scenarios.EffectiveMinISR(minISR, replicationFactor), placements(r, c, firstNode, placed)})
+		}
+		config := &cluster.Config
+		if slices.ContainsFunc(r.Spec.Groups, func(g scenarios.Group) bool { return g.Cluster == c }) {
+			add("__consumer_offsets", config.OffsetsPartitions, config.OffsetsReplicationFactor, config.OffsetsMinInsyncReplicas)
+		}
+		if hasTransactions(r.Spec, c) {
+			add("__transaction_state", config.TransactionsPartitions, config.TransactionsReplicated, config.TransactionsMinISR)
+		}
+		firstNode += len(cluster.Brokers)
+	}
+}
+
+// hasTransactions reports whether a producer or a group writes to a cluster in transactions.
+func hasTransactions(spec *scenarios.Spec, cluster int) bool {
+	transactional := func(p scenarios.Producer) bool {
+		return p.Config.Transactional && spec.Topics[p.Topic].Cluster == cluster
+	}
+	return slices.ContainsFunc(spec.Producers, transactional) ||
+		slices.ContainsFunc(spec.Groups, func(g scenarios.Group) bool { return g.Writer != nil && transactional(*g.Writer) })
+}
+
+// placements returns where the partitions of an internal topic are during a run. Only remove_broker
+// moves them, and their logs are small enough to move between two scrapes.
+func placements[B moves.ID](r *Run, cluster, firstNode int, placed [][]B) (all []placement) {
+	add := func(from int) {
+		replicas := make([][]int, len(placed))
+		for p := range placed {
+			for _, b := range placed[p] {
+				replicas[p] = append(replicas[p], firstNode+int(b)-1)
+			}
+		}
+		all = append(all, placement{from, replicas})
+	}
+	add(0)
+	removals := slices.DeleteFunc(slices.Clone(r.Spec.Faults), func(f scenarios.Fault) bool {
+		return f.Kind != scenarios.RemoveBroker || f.Target.Cluster != cluster
+	})
+	slices.SortStableFunc(removals, func(a, b scenarios.Fault) int { return cmp.Compare(a.At, b.At) })
+	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed)) // an index beyond the scenario's topics is an internal one
+	for i := range removals {
+		for p, to := range scenarios.Reassigned(r.Spec, &removals[i], placed, topics) {
+			if to != nil {
+				placed[p] = to
+			}
+		}
+		add(r.From(removals[i].At))
+	}
+	return all
+}
+
+// internalPartitions derives the partitions of all internal topics.
+func (e *Exposition) internalPartitions() (all []Partition) {
+	if len(e.internal) == 0 {
+		return nil
+	}
+	brokers := make([]idleReplicas, len(e.Nodes))
+	for _, b := range e.brokers() {
+		n := &e.Nodes[b]
+		brokers[b].inSync = Derived(func(k int) float64 { return Flag(n.Fenced.At(k) == 0 && n.State.At(k) != Stopping) }, n.Fenced, n.State)
+		brokers[b].reelected = e.reelected(b, brokers[b].inSync)
+	}
+	for t := range e.internal {
+		for number := range e.internal[t].placements[0].replicas {
+			all = append(all, e.internal[t].partition(number, brokers))
+		}
+	}
+	return all
+}
+
+// idleReplicas is the state that all idle replicas on one broker share.
+type idleReplicas struct {
+	inSync    Line
+	reelected Line // 1 while the broker leads the partitions of which it is the preferred leader
+}
+
+// reelected is 1 while a broker leads the partitions that prefer it. After an outage, the preferred
+// leader election is the one that the model simulated for the scenario's topics. For a broker that
+// is not the preferred leader of any of those, it is the controller's next periodic check.
+func (e *Exposition) reelected(broker int, inSync Line) Line {
+	if inSync.Steady(0, e.Count) {
+		return inSync
+	}
+	var leads []Line
+	for i := range e.Partitions {
+		if p := &e.Partitions[i]; len(p.Copies) > 1 && p.Preferred.Steady(0, e.Count) && p.Preferred.At(0) == float64(broker) {
+			leads = append(leads, preferred(p))
+		}
+	}
+	if len(leads) > 0 {
+		led := sum(leads, e.Count)
+		return Derived(func(k int) float64 { return inSync.At(k) * Flag(led.At(k) > 0) }, inSync, led)
+	}
+	config := &e.Spec.Clusters[e.Nodes[broker].Cluster].Config
+	var l Line
+	due := time.Duration(math.MinInt64)
+	for k := range e.Count {
+		if inSync.At(k) == 0 {
+			due = scenarios.Forever
+		} else if due == scenarios.Forever && config.AutoLeaderRebalance {
+			due = e.At(k).Truncate(config.LeaderImbalanceInterval) + config.LeaderImbalanceInterval
+		}
+		l.Add(k, Flag(e.At(k) >= due))
+	}
+	return l
+}
+
+// partition replays the ISR changes and leader elections of one partition.
+func (t *internalTopic) partition(number int, brokers []idleReplicas) Partition {
+	p := Partition{Number: number, internal: t, MinISR: Flat(float64(t.minISR)), Adding: Flat(0), Unclean: Flat(0)}
+	var changes, nodes []int
+	for _, x := range t.placements {
+		changes, nodes = append(changes, x.from), append(nodes, x.replicas[number]...)
+	}
+	for _, b := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
+		changes = slices.Concat(changes, brokers[b].inSync.from, brokers[b].reelected.from)
+		p.Copies = append(p.Copies, Copy{Node: b})
+	}
+	leader, isr, shrinks, expands := NoLeader, t.placements[0].replicas[number], 0, 0
+	for _, k := range slices.Compact(slices.Sorted(slices.Values(changes))) {
+		replicas, before := t.replicasAt(number, k), isr
+		isr = slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return brokers[b].inSync.At(k) != 1 })
+		switch {
+		case len(isr) == 0:
+			leader = NoLeader
+		case !slices.Contains(isr, leader) || brokers[replicas[0]].reelected.At(k) == 1:
+			leader = isr[0]
+		}
+		shrinks, expands = shrinks+countMissing(before, isr), expands+countMissing(isr, before)
+		p.Leader.Add(k, float64(leader))
+		p.Preferred.Add(k, float64(replicas[0]))
+		p.Replicas.Add(k, float64(len(replicas)))
+		p.InSync.Add(k, float64(len(isr)))
+		p.Shrinks.Add(k, float64(shrinks))
+		p.Expands.Add(k, float64(expands))
+		for c := range p.Copies {
+			bytes := math.NaN()
+			if slices.Contains(replicas, p.Copies[c].Node) {
+				bytes = 0
+			}
+			p.Copies[c].Bytes.Add(k, bytes)
+		}
+	}
+	return p
+}
+
+// replicasAt returns the replicas of a partition at scrape k.
+func (t *internalTopic) replicasAt(number, k int) (replicas []int) {
+	for _, x := range t.placements {
+		if x.from <= k {
+			replicas = x.replicas[number]
+		}
+	}
+	return replicas
+}
+
+// countMissing returns how many of the brokers are not in the ISR.
+func countMissing(brokers, isr []int) (n int) {
+	for _, b := range brokers {
+		if !slices.Contains(isr, b) {
+			n++
+		}
+	}
+	return n
+}

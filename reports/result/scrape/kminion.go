@@ -1,0 +1,43 @@
+package scrape
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// minionUp is kminion_exporter_up. KMinion reports 0 if a single request of a collection fails: for
+// the log directories of one broker (collect_log_dirs.go), or for the offsets of one partition
+// (collect_topic_partition_offsets.go, collect_consumer_group_lags.go).
+func (e *Exposition) minionUp() (all []row) {
+	failures := make([][]Line, len(e.Spec.Clusters))
+	for _, b := range e.brokers() {
+		n := &e.Nodes[b]
+		responds, removed := e.responds[b], e.since(e.removalTime(n))
+		failures[n.Cluster] = append(failures[n.Cluster], Derived(func(k int) float64 {
+			return Flag(responds.At(k) == 0 && removed.At(k) == 0)
+		}, responds, removed))
+	}
+	for i := range e.Partitions {
+		p := &e.Partitions[i]
+		failures[e.clusterOf(p)] = append(failures[e.clusterOf(p)], Derived(func(k int) float64 {
+			return Flag(exists(p.Leader.At(k)) && e.reached[i].At(k) == 0)
+		}, p.Leader, e.reached[i]))
+	}
+	for c := range failures {
+		all = append(all, row{node: exporter, cluster: c, line: sum(failures[c], e.Count).is(func(n float64) bool { return n == 0 })})
+	}
+	return all
+}
+
+// removalTime returns when the removal of a broker from its cluster starts, or scenarios.Forever.
+func (r *Run) removalTime(n *Node) time.Duration {
+	i := slices.IndexFunc(r.Spec.Faults, func(f scenarios.Fault) bool {
+		return f.Kind == scenarios.RemoveBroker && f.Target.Cluster == n.Cluster && f.Target.Node == n.ID
+	})
+	if i < 0 {
+		return scenarios.Forever
+	}
+	return r.Spec.Faults[i].At
+}
