@@ -128,9 +128,6 @@ func (s *session) compareVaried(ctx context.Context, names []string, o *compareO
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(runs, func(r vary.Run) bool { return r.Price > 0 }) {
-		notes = append(notes, monthlyWords)
-	}
 	t := vary.Of(keys, runs, notes)
 	return errors.Join(
 		o.day.page.write(s, o.quiet, func(w io.Writer) error { return render.VariedHTML(w, t) }),
@@ -172,11 +169,7 @@ func (s *session) runTrials(ctx context.Context, tries []trial, called []string,
 			break
 		}
 		check.Judge(side.Set, side.spec)
-		run := vary.Run{Values: tries[i].values, Spec: side.spec, Set: side.Set}
-		if side.Set.Years != nil {
-			run.Price = monthly(side.spec)
-		}
-		runs = append(runs, run)
+		runs = append(runs, vary.Run{Values: tries[i].values, Spec: side.spec, Set: side.Set, Price: monthlyPrice(side.spec)})
 	}
 	return runs, interrupted, nil
 }

@@ -70,11 +70,15 @@ func TestSettingsOverYearsAreWeighed(t *testing.T) {
 	if two, three := figure(0, vary.PriceColumn), figure(1, vary.PriceColumn); two <= 0 || three < two*1.1 { // a third copy has to be kept and sent
 		t.Errorf("two copies cost %.0f a month, three %.0f", two, three)
 	}
+	// The price is for the scenario's own 6 brokers, which alone cost 6 × $0.904 per hour.
+	if price := figure(0, vary.PriceColumn); price < 6*0.904*720 {
+		t.Errorf("6 brokers of type i3en.2xlarge cost $%.0f per month", price)
+	}
 	if one, all := figure(0, vary.LatencyColumn), figure(2, vary.LatencyColumn); one != 0.005 || all != 0.009 {
 		t.Errorf("acks=1 takes %g s, acks=all %g s", one, all)
 	}
 	html := content(t, page)
-	if !strings.Contains(html, "<title>acks all, replication_factor 3\nnines ≥ 9.5\np99 latency 9 ms") {
+	if !strings.Contains(html, "<title>acks all, RF 3\nnines ≥ 9.5\np99 latency 9 ms") {
 		t.Error("the figure does not tell what acks=all with three copies is like")
 	}
 	keepPage(t, page)

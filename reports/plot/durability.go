@@ -106,7 +106,7 @@ func scales() []scale {
 			year := scenarios.Year.Seconds()
 			return weighed{(1 - m.Mean) * year, result.Interval{Low: (1 - m.CI95.High) * year, High: (1 - m.CI95.Low) * year}}
 		}},
-		{title: "USD a month", less: true, of: func(r *vary.Run) weighed { return exactly(r.Price) }},
+		{title: "USD per month", less: true, of: func(r *vary.Run) weighed { return exactly(r.Price) }},
 	}
 }
 

@@ -55,7 +55,7 @@ func alikeWords(t *vary.Table) string { return "the same for all: " + strings.Jo
 func variedTable(t *vary.Table) *table {
 	shown := &table{title: t.Heading(), tall: true}
 	for i := range t.Columns {
-		if !t.Columns[i].Same && !t.Repeats(i) {
+		if t.IsShown(i) {
 			shown.heads = append(shown.heads, head{t.Columns[i].Title, i})
 		}
 	}
@@ -66,14 +66,16 @@ func variedTable(t *vary.Table) *table {
 	for i := range t.Rows {
 		r := row{name: t.Name(i)}
 		for k := range t.Columns {
-			if !t.Columns[k].Same && !t.Repeats(k) {
+			if t.IsShown(k) {
 				r.figures = append(r.figures, t.Figure(i, k))
 			}
 		}
 		if judged {
 			verdict := t.Rows[i].Verdict
-			if t.First != nil && i == *t.First {
-				verdict, r.style = "first pass", good
+			if t.Recommended != nil && i == *t.Recommended {
+				if verdict, r.style = "recommended", good; i == *t.First {
+					verdict = "first pass"
+				}
 			}
 			r.figures = append(r.figures, verdict)
 		}

@@ -11,7 +11,7 @@ import (
 
 // mostColumns is how many figures of a run a terminal of 80 columns has room for, and mostOfYears how many
 // there are of years: what does not fit a terminal leaves out by itself.
-const mostColumns, mostOfYears = 6, 10
+const mostColumns, mostOfYears = 7, 10
 
 // columnsOf are what the objectives judge, once a metric, and then what matters of any run, as far
 // as there is room.
@@ -31,7 +31,7 @@ func columnsOf(runs []Run) []Column {
 		if known || !seen {
 			continue
 		}
-		if c.Same = same(&c, runs); !c.Same {
+		if c.Same = same(&c, runs); !c.Same && c.Name != allLost {
 			if differ++; len(runs[0].Spec.Objectives)+differ > most {
 				continue
 			}
@@ -64,7 +64,9 @@ func same(c *Column, runs []Run) bool {
 // writes and readers waited, and what the readers cost.
 func usual() []Column {
 	return []Column{
-		ifHeard(Column{Name: "records.lost", Title: "records lost", Metric: "records.lost", Unit: "records", of: lost}),
+		ifHeard(Column{Name: allLost, Title: "records lost", Metric: allLost, Unit: "records", of: lost}),
+		silentlyLost(),
+		rejected(),
 		mean("produce.rate", "speed"),
 		mean("reassign.time", "move"),
 		mean("restart.time", "restart"),
@@ -78,6 +80,21 @@ func usual() []Column {
 	}
 }
 
+// allLost is the column that adds up silently lost and rejected records. Only the JSON file has it.
+const allLost = "records.lost"
+
+func silentlyLost() Column {
+	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", of: func(run *Run) float64 {
+		return float64(lossesOf(run).Silent)
+	}}
+}
+
+func rejected() Column {
+	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", of: func(run *Run) float64 {
+		return float64(lossesOf(run).Failed)
+	}}
+}
+
 // PriceColumn and LatencyColumn are those whose figures are no metrics.
 const (
 	PriceColumn   = "price"
@@ -87,18 +104,15 @@ const (
 // ofYears are those that are asked of years: how durable, and at what price.
 func ofYears() []Column {
 	return []Column{
-		{Name: "lost.in_silence", Title: "lost in silence", Metric: "lost.in_silence", Unit: "records", of: func(run *Run) float64 {
-			return float64(lossesOf(run).Silent)
-		}},
-		{Name: "lost.seen_to_fail", Title: "seen to fail", Metric: "lost.seen_to_fail", Unit: "records", of: func(run *Run) float64 {
-			return float64(lossesOf(run).Failed)
-		}},
+		silentlyLost(),
+		rejected(),
+		{Name: PriceColumn, Title: "USD per month", Metric: PriceColumn, Unit: "USD", of: func(run *Run) float64 { return unlessZero(run.Price) }},
+		greatest("produce.stall", "longest stall"),
 		mean("durability.acked.nines", "nines acked"),
 		{Name: LatencyColumn, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", of: func(run *Run) float64 {
 			return unlessZero(run.Set.Years.Latency.P99)
 		}},
-		mean("produce.availability", "writes possible"),
-		{Name: PriceColumn, Title: "USD a month", Metric: PriceColumn, Unit: "USD", of: func(run *Run) float64 { return unlessZero(run.Price) }},
+		mean("produce.availability", "write availability"),
 		mean("durability.end_to_end.nines", "nines end to end"),
 	}
 }
@@ -147,15 +161,20 @@ func greatest(metric, title string) Column {
 // typical is the median of what a distribution has seen.
 func typical(metric, title string) Column {
 	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, of: func(run *Run) float64 {
-		if m, found := run.Set.Metric(metric); found {
-			for _, q := range m.Quantiles {
-				if q.P == 0.5 {
-					return float64(q.Value)
-				}
+		return quantile(run, metric, 0.5)
+	}}
+}
+
+// quantile is one of a distribution's reported quantiles; NaN if the run does not have it.
+func quantile(run *Run, metric string, p float64) float64 {
+	if m, found := run.Set.Metric(metric); found {
+		for _, q := range m.Quantiles {
+			if q.P == p {
+				return float64(q.Value)
 			}
 		}
-		return math.NaN()
-	}}
+	}
+	return math.NaN()
 }
 
 func mean(metric, title string) Column {
@@ -207,5 +226,5 @@ func titleOf(name string) string {
 	if strings.HasPrefix(name, "P(") {
 		return name
 	}
-	return strings.NewReplacer("(", " ", ")", "", "records.", "", "consumers.time", "member hours", "nodes.time", "node hours").Replace(name)
+	return strings.NewReplacer("produce.availability", "write availability", "(", " ", ")", "", "records.", "", "consumers.time", "member hours", "nodes.time", "node hours").Replace(name)
 }

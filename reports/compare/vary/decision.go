@@ -27,10 +27,13 @@ func (t *Table) decision() string {
 	if len(heard) > 1 {
 		silent := func(i int) float64 { return float64(t.Rows[i].Lost.Silent) }
 		best, worst := t.ends(heard, silent)
+		if r := t.Recommended; r != nil && silent(*r) == silent(best) {
+			best = *r
+		}
 		words = append(words, t.inSilence(best, worst), t.price(best, worst, heard))
 	}
 	for _, i := range unheard {
-		words = append(words, "What "+t.with(i)+" loses nobody is told, and it is not counted here: that is no reason to choose it.")
+		words = append(words, "Losses with "+t.with(i)+" are not counted here, because the producer never learns of them.")
 	}
 	return strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " ")
 }
@@ -61,16 +64,16 @@ func (t *Table) with(i int) string {
 func (t *Table) inSilence(best, worst int) string {
 	least, most := float64(t.Rows[best].Lost.Silent), float64(t.Rows[worst].Lost.Silent)
 	const none = "in any failure that was simulated"
-	lose := t.span() + " loses " + about(most) + t.ofAcked(worst) + " acknowledged records, and nobody is told"
+	lose := about(most) + t.ofAcked(worst) + " acknowledged records are silently lost " + t.span()
 	switch {
 	case most < 1:
-		return "With none of them an acknowledged record is lost, " + none + "."
+		return "No option loses an acknowledged record " + none + "."
 	case least > most*(1-worthSaying):
-		return "With each of them " + lose + "."
+		return "With every option, " + lose + "."
 	case least < 1:
-		return fmt.Sprintf("With %s %s; with %s none, %s.", t.with(worst), lose, t.with(best), none)
+		return fmt.Sprintf("With %s, %s; with %s, none %s.", t.with(worst), lose, t.with(best), none)
 	}
-	return fmt.Sprintf("With %s %s; with %s %s.", t.with(worst), lose, t.with(best), about(least))
+	return fmt.Sprintf("With %s, %s; with %s, %s.", t.with(worst), lose, t.with(best), about(least))
 }
 
 // ofAcked says of how many records a row speaks.
@@ -89,23 +92,25 @@ const worthSaying = 0.1
 func (t *Table) price(best, worst int, rows []int) string {
 	var more []string
 	for _, c := range ofYears() {
-		words := map[string]string{LatencyColumn: "a write takes %s instead of %s (p99)", PriceColumn: "the cluster costs %s a month instead of %s"}[c.Name]
+		words := map[string]string{LatencyColumn: "a write takes %s instead of %s (p99)", PriceColumn: "the cluster costs %s per month instead of %s"}[c.Name]
 		is, was := c.of(&t.Runs[best]), c.of(&t.Runs[worst])
+		text := func(x float64) string { return result.Quantity(result.Round(x, 2), c.Unit) }
+		if c.Name == PriceColumn {
+			text = dollars
+		}
 		if words != "" && is > was*(1+worthSaying) {
-			more = append(more, fmt.Sprintf(words, result.Quantity(result.Round(is, 2), c.Unit), result.Quantity(result.Round(was, 2), c.Unit)))
+			more = append(more, fmt.Sprintf(words, text(is), text(was)))
 		}
 	}
 	failed := func(i int) float64 { return float64(t.Rows[i].Lost.Failed) }
 	least, _ := t.ends(rows, failed)
-	const fail = "fail for good, with an error, a time-out or a full buffer"
-	anyway := "Whichever you choose, applications see some %s records " + t.span() + " " + fail + "%s."
+	anyway := "With every option, at least %s records are rejected " + t.span() + "%s."
 	if added := failed(best) - failed(worst); added > max(1, worthAdding*failed(best)) {
-		more = append(more, fmt.Sprintf("applications see %s more records %s %s%s", about(added), t.span(), fail, t.mostly(best, worst)))
-		anyway = "Some %s fail whichever you choose%s."
+		more = append(more, fmt.Sprintf("%s more records are rejected %s%s", about(added), t.span(), t.mostly(best, worst)))
 	}
 	var words []string
 	if len(more) > 0 {
-		words = append(words, "For that "+strings.Join(more, ", and ")+".")
+		words = append(words, "In exchange, "+strings.Join(more, ", and ")+".")
 	}
 	if failed(least) >= 1 {
 		words = append(words, fmt.Sprintf(anyway, about(failed(least)), t.mostly(least, -1)))
@@ -139,12 +144,12 @@ func (t *Table) mostly(row, beyond int) string {
 	return ""
 }
 
-// span is how long runs are: a year.
+// span is how long runs are, as in "per year".
 func (t *Table) span() string {
 	if years := math.Round(t.Runs[0].Set.Years.Span); years > 1 {
 		return "in " + result.Quantity(years, "") + " years"
 	}
-	return "a year"
+	return "per year"
 }
 
 // about is a number as a sentence needs it.

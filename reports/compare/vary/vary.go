@@ -1,5 +1,5 @@
 // Package vary puts the results of one scenario side by side that was run with one value after
-// another for some of its keys, and finds the first value that is enough.
+// another for some of its keys, and recommends one of the values that meet its objectives.
 package vary
 
 import (
@@ -18,7 +18,7 @@ type Run struct {
 	Values []string // as the user gave them, in the order of the keys
 	Spec   *scenarios.Spec
 	Set    *result.Set
-	Price  float64 // of a cluster that carries it, a month; 0: not known
+	Price  float64 // of its cluster, in US dollars per month; 0: not known
 }
 
 // A Table is what came of all runs. Its JSON form is the file that `kafkasim compare --vary
@@ -32,8 +32,9 @@ type Table struct {
 	Keys         []string `json:"keys"`
 	Columns      []Column `json:"columns"`
 	Rows         []Row    `json:"rows"`
-	First        *int     `json:"first"` // the first row that meets all objectives, from 0; null: none does
-	Notes        []string `json:"notes"` // what was derived for a value
+	First        *int     `json:"first"`       // the first row that meets all objectives, from 0; null: none does
+	Recommended  *int     `json:"recommended"` // the row to choose among those that do; null: none does
+	Notes        []string `json:"notes"`       // what was derived for a value
 	Warnings     []string `json:"warnings"`
 	Doubts       []string `json:"doubts,omitempty"` // the Warnings that precede the result (result.About)
 
@@ -104,9 +105,16 @@ func Of(keys []string, runs []Run, notes []string) *Table {
 		}
 		t.Rows = append(t.Rows, row)
 	}
+	t.Recommended = t.recommend()
+	if strings.Contains(t.Words(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumn }) {
+		t.Notes = append(t.Notes, priceNote)
+	}
 	t.warn()
 	return t
 }
+
+const priceNote = "Prices are AWS list prices for the scenario's brokers, their volumes, controllers and cross-zone traffic. " +
+	"Hardware that is not an AWS instance type is priced as the cheapest type that carries the load."
 
 // verdictOf is whether a run meets all objectives. What nobody counts meets none.
 func verdictOf(run *Run) result.Verdict {
@@ -146,7 +154,7 @@ func (t *Table) warn() {
 	var order, doubts []string
 	for i := range t.Runs {
 		doubts = append(doubts, t.Runs[i].Set.About.Doubts...)
-		for _, w := range t.Runs[i].Set.Warnings {
+		for _, w := range slices.Concat(withoutSpareReplica(t.Runs[i].Spec), t.Runs[i].Set.Warnings) {
 			if about[w] == nil {
 				order = append(order, w)
 			}
@@ -163,6 +171,28 @@ func (t *Table) warn() {
 			t.Doubts = append(t.Doubts, w)
 		}
 	}
+}
+
+// withoutSpareReplica warns of topics whose writes stop whenever a single broker is down.
+func withoutSpareReplica(spec *scenarios.Spec) []string {
+	var names []string
+	for i := range spec.Topics {
+		topic := &spec.Topics[i]
+		waitsForAll := func(p scenarios.Producer) bool {
+			return p.Config.Acks == scenarios.AcksAll && slices.Contains(p.Writes(), i)
+		}
+		if topic.ReplicationFactor > 1 && topic.ReplicationFactor == topic.EffectiveMinISR() && slices.ContainsFunc(spec.Producers, waitsForAll) {
+			names = append(names, topic.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	if len(names) > 3 {
+		names = append(names[:2], fmt.Sprintf("%d more topics", len(names)-2))
+	}
+	return []string{"the replication factor of " + strings.Join(names, ", ") +
+		" equals min.insync.replicas, so writes with acks=all stop whenever one broker is down"}
 }
 
 // WriteJSON writes the table; equal ones give equal bytes.

@@ -206,10 +206,10 @@ func TestYearsSayWhatThereIsToDecide(t *testing.T) {
 		first int
 		want  string
 	}{
-		{[]Run{one, all}, 0, "With acks=1 a year loses 1,300 of 32 billion acknowledged records, and nobody is told; with acks=all none, in any failure that was simulated. " +
-			"For that a write takes 9 ms instead of 5 ms (p99), and applications see 50,000 more records a year fail for good, with an error, a time-out or a full buffer (mostly: a roll-out). " +
-			"Some 2 million fail whichever you choose (mostly: the power)."},
-		{[]Run{none, all, one}, 1, "What acks=0 loses nobody is told"},
+		{[]Run{one, all}, 0, "With acks=1, 1,300 of 32 billion acknowledged records are silently lost per year; with acks=all, none in any failure that was simulated. " +
+			"In exchange, a write takes 9 ms instead of 5 ms (p99), and 50,000 more records are rejected per year (mostly: a roll-out). " +
+			"With every option, at least 2 million records are rejected per year (mostly: the power)."},
+		{[]Run{none, all, one}, 1, "Losses with acks=0 are not counted here"},
 	} {
 		table := Of([]string{"producers.p.config.acks"}, c.runs, nil)
 		if got := table.Words(); !strings.Contains(got, c.want) || *table.First != c.first {

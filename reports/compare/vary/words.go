@@ -19,13 +19,14 @@ func Names(keys []string, values [][]string) []string {
 			all[i] = values[i][k]
 		}
 		for i, name := range shorten(all) {
+			label := strings.Replace(lastOf(key), "replication_factor", "RF", 1) // leaves room for the figures
 			switch {
 			case len(keys) == 1:
 				names[i] = name
 			case k == 0:
-				names[i] = lastOf(key) + " " + name
+				names[i] = label + " " + name
 			default:
-				names[i] += ", " + lastOf(key) + " " + name
+				names[i] += ", " + label + " " + name
 			}
 		}
 	}
@@ -67,12 +68,13 @@ func (t *Table) Legend() []string {
 	return out
 }
 
-// Words say which value is enough, and of years first what there is to decide.
+// Words give the recommendation with its trade-offs. For years, they also say what durability costs.
 func (t *Table) Words() string {
-	if decision := t.decision(); decision != "" {
-		return decision + " " + t.enough()
+	sentences := slices.Concat([]string{t.decision(), t.enough()}, t.tradeOffs())
+	if first := t.recommendation(); first != "" {
+		sentences = slices.Concat([]string{first}, t.tradeOffs(), []string{t.decision(), t.enough()})
 	}
-	return t.enough()
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 
 // enough says which value meets all objectives.
@@ -88,6 +90,9 @@ func (t *Table) enough() string {
 	if t.First != nil {
 		until = *t.First
 		words = "Of " + of + ", " + t.Name(until) + " is the first that meets all objectives." + t.cheapest()
+		if t.recommendation() != "" {
+			words = fmt.Sprintf("Options that meet all objectives: %d of %d.", len(t.passing()), len(t.Rows)) + t.cheapest()
+		}
 	}
 	var unsure, never []string
 	for i := range t.Rows[:until] {
@@ -123,20 +128,16 @@ func (t *Table) failEverywhere() string {
 	return ": each fails " + strings.Join(all, " and ")
 }
 
-// cheapest says which later value meets all objectives with the fewest member-hours; "" where the
-// first one has no more than others.
+// cheapest names the value that meets all objectives with the fewest member-hours; "" if the recommended
+// one needs about as few.
 func (t *Table) cheapest() string {
 	k := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Unit == "member-seconds" })
 	if k < 0 {
 		return ""
 	}
-	best := *t.First
-	for i := range t.Rows {
-		if t.Rows[i].Verdict == result.Pass.String() && t.Rows[i].Figures[k] < t.Rows[best].Figures[k] {
-			best = i
-		}
-	}
-	if best == *t.First {
+	hours := func(i int) float64 { return float64(t.Rows[i].Figures[k]) }
+	best, _ := t.ends(t.passing(), hours)
+	if !(hours(best) < hours(*t.Recommended)*(1-worthAdding)) {
 		return ""
 	}
 	return " Of those that do, " + t.Name(best) + " takes the fewest member-hours."
@@ -147,18 +148,21 @@ func (t *Table) cheapest() string {
 func (t *Table) Alike() []string {
 	var out []string
 	for k := range t.Columns {
-		if c := &t.Columns[k]; c.Same {
+		if c := &t.Columns[k]; c.Same && c.Name != allLost {
 			out = append(out, c.Title+" "+t.Figure(0, k))
 		}
 	}
 	return out
 }
 
-// Repeats says whether a column is that of acknowledged records that are lost, and these are all that is lost in silence.
-func (t *Table) Repeats(column int) bool {
-	return t.Columns[column].Name == "records.lost.acked" && t.Runs[0].Set.Years != nil && !slices.ContainsFunc(t.Rows, func(r Row) bool {
-		return r.Figures[column] != r.Lost.Silent && r.Lost.Silent == r.Lost.Silent
-	})
+// IsShown reports whether a table for people has a column. It leaves out figures that are the same in all rows or
+// repeat another column, and the sum of silently lost and rejected records.
+func (t *Table) IsShown(column int) bool {
+	c := &t.Columns[column]
+	repeats := c.Name == "records.lost.acked" &&
+		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLost().Name && !c.Same }) &&
+		!slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Figures[column] != r.Lost.Silent && !math.IsNaN(float64(r.Lost.Silent)) })
+	return !c.Same && !repeats && c.Name != allLost
 }
 
 // Figure writes what a row has in a column. Nines of runs that lost nothing are at least so many.

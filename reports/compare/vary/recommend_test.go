@@ -1,0 +1,106 @@
+package vary
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// option is a yearly run with one objective on the given metric.
+func option(name, objective string, verdict result.Verdict, price, silent, rejected float64) Run {
+	run := judgedRun(name, verdict)
+	run.Price, run.Spec.Objectives = price, []scenarios.Objective{{Metric: objective}}
+	run.Set.Years = &result.Years{Span: 1}
+	run.Set.Metrics = []result.Metric{{Name: "records.lost.acked", Mean: silent}, {Name: "records.lost.buffer", Mean: rejected}}
+	return run
+}
+
+func TestRecommendation(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		objective string
+		want      int
+		words     []string
+	}{
+		"a far worse option is passed over, although it is cheaper": {"produce.availability", 2, []string{
+			"Recommended: rf=3. It meets all objectives and costs about $9,000 per month.",
+			"The option rf=2 also passes and costs $2,000 less per month, but it rejects 130 million records per year instead of 5.5 million.",
+		}},
+		"an objective decides what is good enough": {"records.lost.buffer", 1, []string{
+			"Recommended: rf=2.",
+			"Compared with rf=3, which also passes and costs $2,000 more per month, rf=2 rejects 130 million records per year instead of 5.5 million.",
+		}},
+	} {
+		table := Of([]string{"rf"}, []Run{
+			option("1", c.objective, result.Fail, 5000, 900, 0),
+			option("2", c.objective, result.Pass, 7000, 0, 130e6),
+			option("3", c.objective, result.Pass, 9000, 0, 5.5e6),
+			option("4", c.objective, result.Pass, 11000, 0, 5.5e6),
+		}, nil)
+		if *table.First != 1 || *table.Recommended != c.want {
+			t.Errorf("%s: first %d, recommended %d; want 1 and %d", name, *table.First, *table.Recommended, c.want)
+		}
+		for _, words := range c.words {
+			if !strings.Contains(table.Words(), words) {
+				t.Errorf("%s: %q lacks %q", name, table.Words(), words)
+			}
+		}
+		for i, column := range table.Columns {
+			if column.Name == "records.lost" && table.IsShown(i) {
+				t.Errorf("%s: silently lost and rejected records are shown as one sum", name)
+			}
+		}
+	}
+}
+
+// Whatever the figures are, the recommended row passes, and the text names each figure in which it is far worse
+// than another row that passes.
+func TestEveryDrawbackOfTheRecommendationIsStated(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(300) {
+		random := rng.New(seed, "vary", "options")
+		figure := func() float64 { return []float64{0, 10, 50, 2000, 1e6}[random.IntN(5)] }
+		runs := []Run{option("0", "produce.availability", result.Pass, 1000, figure(), figure())}
+		for i := range 1 + random.IntN(5) {
+			verdict := []result.Verdict{result.Pass, result.Pass, result.Fail}[random.IntN(3)]
+			runs = append(runs, option(fmt.Sprint(i+1), "produce.availability", verdict, 500*float64(1+random.IntN(4)), figure(), figure()))
+		}
+		table := Of([]string{"k"}, runs, nil)
+		chosen := table.Rows[*table.Recommended]
+		if chosen.Verdict != "pass" {
+			t.Fatalf("seed %d: the recommended row does not pass", seed)
+		}
+		stated := strings.Join(slices.DeleteFunc(table.tradeOffs(), func(s string) bool { return !strings.HasPrefix(s, "Compared with") }), " ")
+		for _, other := range table.Rows {
+			for words, far := range map[string]bool{
+				"silently loses": chosen.Lost.Silent > 4*other.Lost.Silent, "rejects": chosen.Lost.Failed > 4*other.Lost.Failed,
+			} {
+				if far && other.Verdict == "pass" && !strings.Contains(stated, words) {
+					t.Errorf("seed %d: %+v is recommended over %+v with %q", seed, chosen.Lost, other.Lost, table.Words())
+				}
+			}
+		}
+	}
+}
+
+func TestReplicationFactorEqualToMinISRIsNamed(t *testing.T) {
+	t.Parallel()
+	var runs []Run
+	for _, factor := range []string{"2", "3"} {
+		spec, problems := scenarios.Parse("s.yaml", []byte(`{scenario: s, duration: 1 h, cluster: {brokers: 3},
+  topics: [{name: orders, partitions: 3, replication_factor: `+factor+`, config: {min.insync.replicas: 2}}],
+  producers: [{name: p, topic: orders, rate: 100/s, record_size: 1 KiB}]}`), nil)
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		runs = append(runs, Run{Values: []string{factor}, Spec: spec, Set: new(result.Set)})
+	}
+	if got := Of([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "2: the replication factor of orders equals min.insync.replicas") {
+		t.Errorf("warnings: %q", got)
+	}
+}
