@@ -195,7 +195,7 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	stock, satisfied, tempted := &models.Stock{}, 0, 0
-	for seed := range uint64(effort.Choose(4, 10, 200)) {
+	for seed := range uint64(effort.Choose(4, 12, 200)) {
 		scenario, faults, text := generateTrial(seed + 1)
 		model, rules := []string{"batch", "flow"}[seed%2], read(t, text)
 		x := runTrial(t, scenario+faults, model, rules, stock)

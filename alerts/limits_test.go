@@ -45,7 +45,7 @@ func BenchmarkRules(b *testing.B) {
 	run := runTrial(b, incident, "flow", &Rules{}, nil).run
 	for _, shape := range []struct{ name, rule string }{
 		{"one group", "  - {alert: A%[1]d, for: 1m, expr: 'sum by (consumergroup) (kafka_consumergroup_lag) > %[1]d'}\n"},
-		{"recorded", "- name: g%[1]d\n  rules:\n  - {record: lag, labels: {id: '%[1]d'}, expr: sum(kafka_consumergroup_lag)}\n  - {alert: A%[1]d, expr: 'lag{id=\"%[1]d\"} > %[1]d'}\n"},
+		{"recorded", "- name: g%[1]d\n  rules:\n  - {record: lag%[1]d, expr: sum(kafka_consumergroup_lag)}\n  - {alert: A%[1]d, expr: lag%[1]d > %[1]d}\n"},
 	} {
 		for _, n := range []int{1000, 4000, 16000} {
 			var text strings.Builder

@@ -94,23 +94,19 @@ func (r *Rules) order() {
 	}
 	var ordered []*rule
 	var feeds []*feed
-	placed := map[*feed]bool{}
+	visited := map[*feed]int{} // how many of its writers
 	var add func(group int)
 	add = func(group int) {
 		own := waiting[group]
 		delete(waiting, group)
-		var needed []*feed
 		for _, x := range own {
 			for _, s := range x.selectors {
-				needed = append(needed, r.feeds[s])
-			}
-		}
-		for _, f := range needed {
-			for i := 0; i < len(f.writers) && !placed[f]; i++ {
-				add(f.writers[i].group)
-			}
-			if !placed[f] {
-				placed[f], feeds = true, append(feeds, f)
+				for f := r.feeds[s]; visited[f] < len(f.writers); {
+					if visited[f]++; visited[f] == 1 {
+						feeds = append(feeds, f)
+					}
+					add(f.writers[visited[f]-1].group)
+				}
 			}
 		}
 		ordered = append(ordered, own...)
