@@ -179,7 +179,8 @@ func TestWhatRulesSeeOfAnIncident(t *testing.T) {
 		{`expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1`, math.NaN(), 0},
 		{`expr: kafka_controller_kafkacontroller_offlinepartitionscount > 0`, math.NaN(), 0},
 		{`expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent < 0.8`, math.NaN(), 0},
-		{`expr: kubelet_volume_stats_used_bytes > 5000 * 100`, 30, 107}, // 5,000 records of 100 B, or fewer with the headers of their batches
+		// 5,000 records of 100 B, or fewer with the headers of their batches. Without the second condition it would fire without the fault too.
+		{`expr: 'kubelet_volume_stats_used_bytes > 5000 * 100 and on () min_over_time(up{job="kafka"}[10m]) == 0'`, 30, 107},
 	}
 	text := "groups:\n- name: g\n  rules:\n"
 	for i, c := range cases {
@@ -205,6 +206,7 @@ func TestWhatRulesSeeOfAnIncident(t *testing.T) {
 func TestSilenceWithoutSeriesIsNamed(t *testing.T) {
 	t.Parallel()
 	run := scraped(t)
+	run.WithoutFaults = nil // Counts and EachMinute show when rules are evaluated, by firing in any run
 	all, err := read(t, `
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
