@@ -186,8 +186,12 @@ func TestCauseOfLagAfterRescaling(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			spec, set := runRegression(t, c.scenario, c.sets...)
-			if why := explain.CauseOfAll(set, spec, explain.Lag, 0).Why; !strings.Contains(why, c.want) {
-				t.Errorf("the cause is %q, want one with %q", why, c.want)
+			told, err := explain.Diagnose(set, spec, explain.Lag, 0, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !strings.Contains(told.Why, c.want) {
+				t.Errorf("the cause is %q, want one with %q", told.Why, c.want)
 			}
 		})
 	}

@@ -140,6 +140,11 @@ func (o *followOptions) happened(set *result.Set) (found []subject, missing [][]
 			missing = append(missing, group)
 		}
 	}
+	if c := set.Cause; c != nil && o.explain == explainFirst { // the summary's Why line comes first
+		if n := explain.Where(set, c.Metric, o.replication); n >= 0 {
+			found = slices.Insert(slices.DeleteFunc(found, func(x subject) bool { return x.metric == c.Metric }), 0, subject{c.Metric, n})
+		}
+	}
 	return found, missing
 }
 
@@ -188,19 +193,11 @@ func (s *session) follow(ctx context.Context, l *looker, file *file) error {
 	if o.follow.explain != "" {
 		var text bytes.Buffer
 		for _, x := range subjects {
-			followed, err := l.look(ctx, x.replication)
-			if errors.Is(err, models.ErrNoIncident) {
-				fmt.Fprintf(&text, "\n%s, run %d of %d\nNo broker broke, so there is no incident to look into.\n", x.metric, x.replication+1, set.Replications)
-				continue
-			}
-			if err != nil {
-				return err
-			}
-			if err := s.tell(&text, followed, x, set); err != nil {
+			if err := s.tell(ctx, &text, l, x); err != nil {
 				return err
 			}
 		}
-		if err := s.tellScaling(ctx, &text, l.spec, set, o); err != nil {
+		if err := s.tellScaling(ctx, &text, l); err != nil {
 			return err
 		}
 		o.follow.tellOthers(&text, subjects, set)
@@ -223,27 +220,35 @@ func (s *session) follow(ctx context.Context, l *looker, file *file) error {
 	return s.writeTrace(followed, file, o.quiet)
 }
 
-// tell writes one telling.
-func (s *session) tell(text *bytes.Buffer, followed *story.Story, x subject, set *result.Set) error {
-	telling, found := explain.Tell(followed, x.metric)
-	if set.Plane == "flow" {
-		fmt.Fprintf(text, "\n%s, run %d of %d: the incident that it took its times from, on a few brokers\n", x.metric, x.replication+1, set.Replications)
-		if !found {
-			_, err := fmt.Fprintln(text, "Nothing of the kind happened in that incident: the day draws it by its chance, or counts it by itself.")
-			return err
-		}
-		return explain.Write(text, &telling, s.width())
+// diagnose finds the cause of a metric in one run, exactly as the summary does.
+func (l *looker) diagnose(ctx context.Context, x subject) (*explain.Telling, error) {
+	return explain.Diagnose(l.set, l.spec, x.metric, x.replication, func() (*story.Story, error) { return l.lab().Look(ctx, x.replication) })
+}
+
+// tell writes the explanation of one metric.
+func (s *session) tell(ctx context.Context, text *bytes.Buffer, l *looker, x subject) error {
+	telling, err := l.diagnose(ctx, x)
+	if err != nil {
+		return err
 	}
-	if !found {
+	fmt.Fprintf(text, "\n%s, run %d of %d", x.metric, x.replication+1, l.set.Replications)
+	switch {
+	case telling == nil && x.metric == explain.Lag:
+		_, err := fmt.Fprintln(text, "\nNo record waited a full second for its consumer.")
+		return err
+	case telling == nil:
 		return bug.Errorf("run %d counts %s, but its trace has no explanation for it", x.replication+1, x.metric)
+	case telling.OfIncident:
+		text.WriteString(": the incident that it took its times from, on a few brokers")
 	}
-	fmt.Fprintf(text, "\n%s, run %d of %d\n", x.metric, x.replication+1, set.Replications)
-	return explain.Write(text, &telling, s.width())
+	text.WriteString("\n")
+	return explain.Write(text, telling, s.width())
 }
 
 // tellScaling tells what an autoscaler decided around the worst lag of a replication: the first one,
 // whose decisions the result has, or the one that was asked for.
-func (s *session) tellScaling(ctx context.Context, text *bytes.Buffer, spec *scenarios.Spec, set *result.Set, o *runOptions) error {
+func (s *session) tellScaling(ctx context.Context, text *bytes.Buffer, l *looker) error {
+	spec, set, o := l.spec, l.set, &l.run
 	words := strings.Split(o.follow.explain, ",")
 	asked := slices.Contains(words, explain.Autoscaler)
 	switch {
@@ -260,7 +265,13 @@ func (s *session) tellScaling(ctx context.Context, text *bytes.Buffer, spec *sce
 	if err != nil {
 		return err
 	}
-	telling, found := explain.Scaling(one)
+	var lag *explain.Telling
+	if run := explain.Where(set, explain.Lag, o.follow.replication); run >= 0 {
+		if lag, err = l.diagnose(ctx, subject{explain.Lag, run}); err != nil {
+			return err
+		}
+	}
+	telling, found := explain.Scaling(one, lag)
 	if !found {
 		return nil
 	}
@@ -277,7 +288,7 @@ func (o *followOptions) tellOthers(text *bytes.Buffer, told []subject, set *resu
 	for _, x := range told {
 		for _, group := range groups {
 			for k := slices.Index(group, x.metric) + 1; k > 0 && k < len(group); k++ {
-				if n := explain.Where(set, group[k], o.replication); n >= 0 {
+				if n := explain.Where(set, group[k], o.replication); n >= 0 && !slices.Contains(told, subject{group[k], n}) {
 					fmt.Fprintf(text, "\n%s happened too, first in run %d: --explain=%s tells of it.\n", group[k], n+1, strings.TrimPrefix(group[k], "records."))
 				}
 			}
@@ -301,7 +312,7 @@ func tellMissing(text *bytes.Buffer, missing [][]string, replication int, set *r
 	for _, group := range missing {
 		switch {
 		case slices.Equal(group, explain.Losses()):
-			fmt.Fprintf(text, "No record was lost in %s.\n", where)
+			fmt.Fprintf(text, "No record was lost in %s%s.\n", where, set.TruncationClause())
 		case slices.Equal(group, explain.Duplicates()):
 			fmt.Fprintf(text, "No record was written or processed twice in %s.\n", where)
 		case slices.Contains(group, explain.Stall):

@@ -264,10 +264,13 @@ func (p *planning) ranges() planPart {
 	for _, h := range p.answer.Range {
 		rows = append(rows, []string{"  " + result.Quantity(float64(p.question.Demand.In)*h.Times, "bytes/s"), clusterWords(&h.Plan), p.money(h.Plan.Cost.Total()), result.Quantity(float64(p.question.Demand.In)*h.UpTo, "bytes/s")})
 	}
+	part := planPart{title: "what the range costs", rows: rows}
 	if p.question.Guessed() {
-		return planPart{title: "at another load", rows: rows}
+		part.title = "at another load"
 	}
-	return planPart{title: "what the range costs", rows: rows}
+	part.say(`the capacity to quote is "holds up to", which keeps the planned headroom and recovery times; ` +
+		`"breaks at" is where live traffic alone saturates a broker; both assume larger volumes`)
+	return part
 }
 
 func (p *planning) cheaper() planPart {
@@ -304,7 +307,7 @@ func (p *planning) growth() planPart {
 	a, part := &p.answer, planPart{title: "growing"}
 	part.say("%s runs out at %.2f times the load: %s", bindingWords(&a.Breaking), a.Factor, lastsWords(a.Factor, p.question.Growth))
 	if a.Volumes > 0 && a.Volumes < a.Factor {
-		part.say("volumes have to be larger from %.2f times on, which they can while they are in use", a.Volumes)
+		part.say("the volumes are full at %.2f times the load, but can be enlarged while in use", a.Volumes)
 	}
 	if a.Growing.Time != scenarios.Forever {
 		part.say("a broker more in each zone has its data %s", moveWords(a.Growing))

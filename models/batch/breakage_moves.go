@@ -210,6 +210,9 @@ func (w *breakage) checkDisks(now sim.Time) {
 			used += w.replicas[r].log.diskUsage(now, int64(w.processes[b].inc))
 		}
 		if w.faults.work.Use(sinceStart(now), float64(used)/float64(size)) {
+			if r := w.recorder; r != nil {
+				r.FullDisks = append(r.FullDisks, story.FullDisk{At: sinceStart(now), Broker: int32(b)})
+			}
 			w.crashServer(now, nodeID(b), false)
 		}
 	}

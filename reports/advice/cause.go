@@ -2,11 +2,11 @@ package advice
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/result/story"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -27,12 +27,10 @@ const quicklyLived = 4 * 7 * 24 * time.Hour
 func (l *Lab) Explain(ctx context.Context, spec *scenarios.Spec, set *result.Set) error {
 	tries := float64(set.Replications)
 	switch {
+	case set.Plane == "batch" && replicationsAgain(set) < 2: // there is time for the cause at most
+		tries = 0
 	case set.Plane == "batch":
-		again := replicationsAgain(set)
-		if again < 2 {
-			return nil // to look into it takes as long as the run did
-		}
-		tries = max(1, float64(again)-lookTakes)
+		tries = max(1, float64(replicationsAgain(set))-lookTakes)
 	case len(spec.Services) > 0: // each change has its services simulated anew at all loads
 		tries = min(tries, together)
 	case len(set.Incidents) == 0: // most of the time went into what clients meet while nothing is broken
@@ -73,23 +71,13 @@ func replicationsAgain(set *result.Set) int {
 
 // causeOf is how a metric came about in a replication; nil where there is nothing to tell.
 func (l *Lab) causeOf(ctx context.Context, spec *scenarios.Spec, set *result.Set, metric string, run int) (*result.Cause, error) {
-	day := set.Plane == "flow"
-	if day && (metric == explain.Lag || strings.HasPrefix(metric, "requests.")) || metric == explain.AtRisk { // no moment shows it
-		return explain.CauseOfAll(set, spec, metric, run), nil
+	replay := func() (*story.Story, error) { return l.Look(ctx, run) }
+	if set.Plane == "batch" && set.Replications == 1 && !explain.IsQuickToReplay(set) {
+		replay = nil // it would take longer than the run did
 	}
-	told, err := l.Look(ctx, run)
-	if err != nil {
+	told, err := explain.Diagnose(set, spec, metric, run, replay)
+	if told == nil {
 		return nil, err
 	}
-	var cause *result.Cause
-	if told != nil {
-		cause = explain.Cause(told, metric)
-	}
-	switch {
-	case day && cause == nil:
-		return explain.CauseOfAll(set, spec, metric, run), nil
-	case day:
-		cause.Where = "in the incident that it drew, simulated by itself"
-	}
-	return cause, nil
+	return told.Cause(), nil
 }

@@ -21,23 +21,13 @@ func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Dura
 		w.silent, w.apart, w.refused = 0, 0, 0
 	}
 	var class string
-	rejoined := all && t.rejoined(p, from, to)
 	switch most := max(w.leaderless, w.refused, w.froze, w.crashed, w.stopped, w.follower(), w.cut); {
 	case w.controller > (to-from)/2 && t.Spec.Clusters[0].Voters() < wholeReplication:
 		class = "no controller"
-	case most == 0 && t.throttled(&producer.Config.Quota, from, to):
-		class = t.blameQuota("producer "+producer.Name, &producer.Config.Quota)
-	case most == 0 && rejoined:
-		class = t.blameRejoined()
-	case most == 0 && w.moved:
-		class = "election"
-		t.blameMove(all)
-	case most == 0 && w.slow:
-		class = t.blameSlow(producer)
-	case most == 0 && t.copying(from, to) >= 0:
-		class = t.blameCopying(t.copying(from, to))
+	case lacksSpareReplica(t.topicOf(p)) && w.refused > 0 && 4*w.refused >= most: // the failover before it is only the beginning
+		class = t.blameMinISR(p)
 	case most == 0:
-		class = t.blameLoad(producer, to-from)
+		class = t.blameHealthy(p, producer, &w, window{from, to})
 	case most == w.crashed && w.vanished == w.crashed && producer.Config.RequestTimeout > t.config().SessionTimeout:
 		class = t.blameLostMachine(producer, &w)
 	case most == w.crashed:
@@ -56,12 +46,36 @@ func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Dura
 		class = t.blameStoppedLeader(producer)
 	}
 	t.keepCauses(p, from, to)
-	if w.controller > 0 && class != "load" && class != "slow" {
+	if w.controller > 0 && class != classLoad && class != "slow" {
 		t.rule("While no controller is active (here for "+span(w.controller)+" of that time) nobody is fenced, elected, unfenced or taken out of an ISR.",
 			"raft/.../KafkaRaftClient.java; metadata/.../controller/QuorumController.java")
 		t.usual(nil, moreControllers)
 	}
 	return class
+}
+
+// blameHealthy finds why writes waited although the partition's leader and ISR were running and reachable.
+func (t *teller) blameHealthy(p int32, producer *scenarios.Producer, w *weight, during window) string {
+	from, to := during.from, during.to
+	all, copying := producer.Config.Acks == scenarios.AcksAll, t.isCopying(from, to)
+	// An election delays followers by one fetch backoff, so it cannot account for a much longer wait.
+	outlastsElection := to-from > 2*t.config().ReplicaFetchBackoff+producer.Config.MetadataMinAge
+	switch {
+	case t.throttled(&producer.Config.Quota, from, to):
+		return t.blameQuota("producer "+producer.Name, &producer.Config.Quota)
+	case copying && !w.slow && outlastsElection:
+		return t.blameCopying(from, to)
+	case all && t.rejoined(p, from, to):
+		return t.blameRejoined()
+	case w.moved:
+		t.blameMove(all)
+		return "election"
+	case w.slow:
+		return t.blameSlow(producer)
+	case copying:
+		return t.blameCopying(from, to)
+	}
+	return t.blameLoad(producer, to-from)
 }
 
 // keepCauses marks the first fault of each kind that affects a partition between two times, so that a long explanation
@@ -144,6 +158,10 @@ func (t *teller) slowed(p int32, from, to time.Duration) bool {
 		switch t.Spec.Faults[f.Index].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
 		case scenarios.NetworkDelay, scenarios.NetworkLoss:
 			if !t.hitsOnlyNamedClients(f) {
+				return true
+			}
+		case scenarios.SlowCPU:
+			if t.concerns(p, f.Node) {
 				return true
 			}
 		case scenarios.SlowDisk:
@@ -291,14 +309,15 @@ func (t *teller) blameLeaderless(p int32) string {
 		t.cure("unclean.leader.election.enable=true: any live replica may lead then", "what it lacks is lost, acknowledged or not",
 			topicSetting(topic, "unclean.leader.election.enable", true))
 	}
+	if topic.ReplicationFactor == 1 {
+		t.told.Why = "the replication factor of " + topic.Name + " is 1, so a partition has no leader while its broker is down"
+	}
 	return "no leader"
 }
 
 func (t *teller) blameMinISR(p int32) string {
 	least := t.minISR(p)
-	t.rule("With fewer than min.insync.replicas members in the ISR a write at acks=all is refused (NOT_ENOUGH_REPLICAS), and no high watermark moves, whatever the acks: "+
-		"a request that waits already waits on, until its timeout.",
-		"core/.../cluster/Partition.scala, appendRecordsToLeader and maybeIncrementLeaderHW; KAFKA-15583")
+	t.told.Rules = append(t.told.Rules, minISRRule())
 	t.usual(nil, pauseBetweenRestarts)
 	topic := t.topicOf(p)
 	t.cureReplica(topic)
@@ -306,7 +325,10 @@ func (t *teller) blameMinISR(p int32) string {
 		t.cure(fmt.Sprintf("min.insync.replicas=%d", least-1), "an acknowledged record may then be on so few brokers, and is lost with them",
 			topicSetting(topic, "min.insync.replicas", least-1))
 	}
-	return "too small an ISR"
+	if lacksSpareReplica(topic) {
+		t.told.Why = noSpareReplicaWords(topic, writesRejected)
+	}
+	return classMinISR
 }
 
 // cureReplica keeps enough replicas in sync while one is away.
@@ -434,15 +456,19 @@ func (t *teller) blameSlow(producer *scenarios.Producer) string {
 	return "slow"
 }
 
+// classLoad is a wait of writes while nothing is broken.
+const classLoad = "load"
+
 func (t *teller) blameLoad(producer *scenarios.Producer, waited time.Duration) string {
 	t.rule("No process, disk or link was broken: the partition got no batch, or its batches waited in the client, behind others or for its back-off.",
 		"clients/.../producer/internals/RecordAccumulator.java")
 	if linger := producer.Config.Linger; linger > waited/2 {
+		t.told.Why = fmt.Sprintf("producer %s holds each batch for linger.ms (%s)", producer.Name, span(linger))
 		t.cure(fmt.Sprintf("a shorter linger.ms than %s", span(linger)), "smaller batches, and more requests", producerSetting(producer, "linger.ms", linger/4))
 	} else {
 		t.cureBatches(producer)
 	}
-	return "load"
+	return classLoad
 }
 
 // cureBatches is more records in a request. It carries more in all, and no single one

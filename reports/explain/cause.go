@@ -16,22 +16,27 @@ func Cause(s *story.Story, metric string) *result.Cause {
 	if !found {
 		return nil
 	}
-	c := &result.Cause{
-		Metric: metric, Run: s.Replication + 1, Title: told.Title, Why: why(told.Class), Machines: machines(s),
+	return told.Cause()
+}
+
+// Cause converts an explanation to the form that a result stores.
+func (t *Telling) Cause() *result.Cause {
+	c := &result.Cause{Metric: t.Metric, Run: t.Replication + 1, Title: t.Title, Why: t.Why, Cures: AsCures(t.Cures)}
+	if t.story != nil {
+		c.Machines, c.Topics = machines(t.story), topicsOf(t.story, t.Metric)
 	}
-	if told.Why != "" {
-		c.Why = told.Why
+	if t.OfIncident {
+		c.Where = "in the incident that it drew, simulated by itself"
 	}
-	if first := slices.IndexFunc(told.Steps, func(s Step) bool { return s.own }); first >= 0 {
-		c.At = told.Steps[first].At
+	if first := slices.IndexFunc(t.Steps, func(s Step) bool { return s.own }); first >= 0 {
+		c.At = t.Steps[first].At
 	}
-	for i := range told.Steps {
-		c.Steps = append(c.Steps, result.Moment{At: told.Steps[i].At, Words: told.Steps[i].Words})
+	for i := range t.Steps {
+		c.Steps = append(c.Steps, result.Moment{At: t.Steps[i].At, Words: t.Steps[i].Words})
 	}
-	for _, r := range told.Rules {
+	for _, r := range t.Rules {
 		c.Rules = append(c.Rules, result.Rule(r))
 	}
-	c.Cures, c.Topics = AsCures(told.Cures), topicsOf(s, metric)
 	return c
 }
 
@@ -83,6 +88,9 @@ func happenedTo(s *story.Story, node int32) string {
 		switch l.What {
 		case story.Died:
 			what = "killed"
+			if slices.Contains(s.FullDisks, story.FullDisk{At: l.At, Broker: node}) {
+				what = "disk full"
+			}
 		case story.MachineDied:
 			what = "lost with its machine"
 		case story.Stopping:
@@ -149,7 +157,9 @@ func why(class string) string {
 		return "the brokers that held the records were not back when the run ended"
 	case "taken for a duplicate":
 		return "the leader took the records for a batch that the client had given up earlier"
-	case "refused", "too large":
+	case "too large":
+		return "records were larger than max.request.size or the topic's max.message.bytes"
+	case "refused":
 		return "the broker refused the batch for good"
 	case "no process", "unsent", "unanswered", "waiting for room":
 		return "the producer died with the records in its memory"
@@ -183,7 +193,7 @@ func whyTwice(class string) string {
 	case "switched":
 		return "the group went on at the offsets that it found in the other cluster"
 	case "redelivered":
-		return "a partition went to another consumer, which began at the last commit: all that was processed since came again"
+		return "a rebalance gave a partition to a consumer which resumed at the last committed offset"
 	}
 	return whyWaited(class)
 }
@@ -205,20 +215,20 @@ func whyWaited(class string) string {
 		return "a broker came back, and acks=all waited for it though it had not caught up"
 	case "no leader":
 		return "no replica in sync was alive, so the partition had no leader"
-	case "too small an ISR":
+	case classMinISR:
 		return "fewer replicas were in sync than min.insync.replicas asks for, so writes were refused"
 	case "network":
 		return "the network was cut between the clients and the leader"
 	case "slow":
-		return "a slow disk or network made every request late"
+		return "a slow disk, CPU or network made every request late"
 	case "no controller":
 		return "no controller was active: too few were left for a majority, and nobody else elects leaders"
 	case "election":
 		return "the partition got a new leader, and followers and clients had to find it"
-	case "copying":
-		return "replicas were being copied, and live records waited behind them"
-	case "load":
-		return "nothing was broken: the batches waited in the client"
+	case classCopying:
+		return "live records waited behind re-replication traffic"
+	case classLoad:
+		return unknownCause("no fault, election or quota affected the partition, but batches queued in the producer")
 	case classOvertaken:
 		return "a new leader took a later batch first, and refused all earlier ones (KAFKA-14359)"
 	}

@@ -81,6 +81,9 @@ func (t *teller) waitingBefore(id int32, at time.Duration, effect string) string
 	}
 	t.cluster(p, r.At-t.lookBack(p, r.At), at, -1)
 	t.attempts(r.Batch, at)
+	if s := t.Stalls[p]; lacksSpareReplica(t.topicOf(p)) && s.From <= at && at < s.To { // the buffer may fill before the ISR shrinks
+		at = s.To
+	}
 	return t.blameBatch(r.Batch, r.At, at)
 }
 

@@ -21,6 +21,7 @@ func (w window) has(at time.Duration) bool { return at > w.from && at <= w.to }
 // below 0 there is none.
 func (t *teller) cluster(p int32, from, to time.Duration, offset int64) {
 	w := window{from, to}
+	t.partition, t.scope = p, w
 	t.processes(p, w)
 	for i := range t.Elections {
 		if e := &t.Elections[i]; w.has(e.At) && e.Partition == p {
@@ -220,6 +221,9 @@ func (t *teller) lifeWords(l *story.Life) string {
 	cause := t.causeOf(l)
 	switch l.What {
 	case story.Died:
+		if slices.Contains(t.FullDisks, story.FullDisk{At: l.At, Broker: l.Node}) {
+			return who + " stops, because its disk is full"
+		}
 		return who + " is killed" + cause
 	case story.MachineDied:
 		return who + " is lost with its machine" + cause

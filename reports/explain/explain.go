@@ -51,11 +51,16 @@ type Telling struct {
 	Replication int
 	Title       string // what happened, a sentence
 	Class       string // which of the ways in which it can happen, a word or two
-	Why         string // how it came about, in a few words; "": as the class says
+	Why         string // the root cause, as the summary's Why line states it
+	Group       string // the consumer group that it is about, or ""
 	Steps       []Step // in order of time
 	Rules       []Rule
 	Cures       []Cure
 	ByClock     bool // of hours: its times are written as a clock's
+	OfIncident  bool // the steps are those of one incident on a small copy of the cluster
+
+	story  *story.Story  // that the steps were taken from, or nil
+	waited time.Duration // the length of the stall or lag in that story
 }
 
 // A Step is one thing that happened. At counts from the scenario's time 0.
@@ -72,7 +77,7 @@ type Rule struct{ Words, Source string }
 // Tell tells of the first record of s that metric counts, or of its longest stall;
 // false when there is none.
 func Tell(s *story.Story, metric string) (Telling, bool) {
-	t := &teller{Story: s, told: Telling{Metric: metric, Replication: s.Replication}}
+	t := &teller{Story: s, told: Telling{Metric: metric, Replication: s.Replication, story: s}}
 	found := false
 	switch metric {
 	case DuplicatedProduced:
@@ -93,15 +98,23 @@ func Tell(s *story.Story, metric string) (Telling, bool) {
 			}
 		}
 	}
-	if found && s.Limited {
+	if !found {
+		return t.told, false
+	}
+	t.told.Why = cmp.Or(t.told.Why, why(t.told.Class))
+	if t.told.Why == "" {
+		t.told.Class, t.told.Why = classUnknown, unknownCause("the events of the run match no known cause")
+	}
+	t.traceToFullDisk()
+	if s.Limited {
 		t.rule("The run was too long to be followed whole: what is told here may lack its end.", "this program")
 	}
-	if found && len(t.told.Cures) == 0 {
+	if len(t.told.Cures) == 0 && metric != Lag && t.told.Class != classUnknown {
 		t.advise("no setting that is known here; an application that has a second way out, such as a standby cluster, goes on",
 			"another cluster, and records whose order is kept in each of the two only")
 	}
 	t.order()
-	return t.told, found
+	return t.told, true
 }
 
 // A teller is the telling of one story.
@@ -109,6 +122,10 @@ type teller struct {
 	*story.Story
 	told   Telling
 	causes []time.Duration // when the faults began that are blamed; steps at these times are never left out
+
+	// The partition and the period whose cluster events were told last.
+	partition int32
+	scope     window
 }
 
 // step adds what happened to what is told of.

@@ -31,7 +31,7 @@ consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s
 		if err != nil {
 			t.Fatal(err)
 		}
-		for model, why := range map[string]string{"flow": explain.CauseOfAll(set, spec, explain.Lag, 0).Why, "batch": explain.Cause(followed, explain.Lag).Why} {
+		for model, why := range map[string]string{"flow": withoutReplay(t, set, spec, explain.Lag).Why, "batch": explain.Cause(followed, explain.Lag).Why} {
 			if strings.Contains(why, "fetch.max.wait.ms") != named {
 				t.Errorf("%s model, %s per record: %s", model, processing, why)
 			}

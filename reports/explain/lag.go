@@ -32,6 +32,7 @@ func (t *teller) lagged() bool {
 	group := t.groupOf(&w)
 	g, name := &t.Spec.Groups[group], t.Partitions[w.partition].Name
 	t.told.Title = fmt.Sprintf("Group %s lagged most at %s: the record of %s waited for %s.", g.Name, name, seconds(t.Records[w.record].At), span(w.to-w.from))
+	t.told.Group, t.told.waited = g.Name, w.to-w.from
 	t.step(w.from, "%s stands in %s", t.recordName(w.record), name)
 	if w.member >= 0 {
 		t.step(w.to, "%s has processed it", t.MemberName(w.member))
@@ -140,6 +141,9 @@ func (t *teller) blameLag(w *wait, group int32) string {
 	if class := t.blameConsumerLinks(w, owners, most, busy); class != "" {
 		return class
 	}
+	if busy <= mostly && most < (w.to-w.from)/2 && owner >= 0 && t.blameOpenTransaction(w, g) {
+		return classOpenTransaction
+	}
 	switch {
 	case owner < 0 && len(t.shares(group, w.to)) == 0:
 		t.told.Why = fmt.Sprintf("%s had no member for %s", g.Name, span(unowned))
@@ -155,9 +159,12 @@ func (t *teller) blameLag(w *wait, group int32) string {
 		}
 		t.told.Why = fmt.Sprintf("the coordinator of %s was down for %s, and %s", g.Name, span(t.coordinatorAway(w, group)), then)
 		return "no coordinator"
+	case most == b.refused && lacksSpareReplica(t.topicOf(w.partition)):
+		t.told.Why = noSpareReplicaWords(t.topicOf(w.partition), readsBlocked)
+		return classMinISR
 	case most == b.refused:
 		t.told.Why = fmt.Sprintf("%s had fewer replicas in sync than min.insync.replicas for %s, and consumers read only what so many have", t.Partitions[w.partition].Name, span(b.refused))
-		return "too small an ISR"
+		return classMinISR
 	case most == broker:
 		t.told.Why = fmt.Sprintf("%s had no leader that answered for %s, and nobody could read it", t.Partitions[w.partition].Name, span(broker))
 		return "no leader to read from"
@@ -181,7 +188,7 @@ func (t *teller) ruleLag() {
 			"group-coordinator/.../GroupCoordinatorService.java, partitionFor")
 	case "no leader to read from", "silent replica":
 		t.rule("Consumers read from a partition's leader, and only what all of the ISR have.", "core/.../server/ReplicaManager.scala, fetchMessages")
-	case "too small an ISR":
+	case classMinISR:
 		t.rule("The high watermark does not move while the ISR is smaller than min.insync.replicas, whatever the producers' acks, and consumers read up to it.",
 			"core/.../cluster/Partition.scala, maybeIncrementLeaderHW; KAFKA-15583")
 	case "failing record":
@@ -190,11 +197,12 @@ func (t *teller) ruleLag() {
 	case "silent member", "rebalance":
 		t.rule("A partition has no owner from the moment its member leaves, or is removed after session.timeout.ms, until all members have joined again and the new owner has its share.",
 			"clients/.../consumer/internals/AbstractCoordinator.java")
-	case classQuota, classConsumerNetwork, classFetchWait: // which have their own
 	case "never written", "not written":
 		t.rule("Who copies records commits only what the other topic has, reads on only while its producer takes records, and fails at one that can never be written.",
 			"connect/.../runtime/AbstractWorkerSourceTask.java, sendRecords")
-	default:
+	case classAtMaximum:
+		t.rule("An autoscaler never exceeds its maximum, however far the group lags.", "the autoscaler's max (maxReplicaCount, maxReplicas)")
+	case classFewMembers, classFewPartitions, classUneven, classHot:
 		t.rule("A partition belongs to one member of a group at a time: more members than partitions are of no use.", "clients/.../consumer/KafkaConsumer.java, Consumer Groups")
 	}
 }
@@ -215,7 +223,9 @@ func (t *teller) cureLag(g *scenarios.Group, p int32) {
 		offers = []func(*scene) []Cure{deadLetters, laterRetries}
 	case "retries":
 		offers = []func(*scene) []Cure{fewerRetries, moreMembers, widerAutoscaler}
-	case "nothing broken", "not written", classQuota, classConsumerNetwork:
+	case classUnknown:
+		return
+	case "not written", classQuota, classConsumerNetwork, classOpenTransaction, classCopying:
 		offers = nil
 	case "never written":
 		offers = nil
@@ -225,12 +235,11 @@ func (t *teller) cureLag(g *scenarios.Group, p int32) {
 		offers = []func(*scene) []Cure{shorterMemberSession}
 	case "rebalance":
 		offers = []func(*scene) []Cure{leaveOnClose, cooperative, shorterMemberSession}
-	case "too small an ISR":
+	case classMinISR:
 		offers = nil
 		t.cureReplica(t.topicOf(p))
-	case "too few partitions", "hot partition":
-		offers = nil
-		t.advise("more partitions with a member for each, or processing that takes less time", "partitions cannot be taken back, and records of a key may go to another one")
+	case classFewPartitions, classHot, classAtMaximum:
+		offers = []func(*scene) []Cure{func(s *scene) []Cure { return capacityCures(s, t.told.Class) }}
 	}
 	t.usual(g, append(offers, spareNodes)...)
 }
@@ -328,44 +337,88 @@ func (t *teller) blameSpeed(w *wait, group, owner int32, busy float64) string {
 	if busy < 0.5 {
 		return t.blameFinding(w, g)
 	}
-	shares := t.shares(group, w.to)
-	partitions, members, least := 0, 0, len(t.Partitions)
-	for _, n := range shares { // order: a sum and a least
-		partitions, members, least = partitions+n, members+1, min(least, n)
-	}
-	own := shares[owner]
-	switch {
-	case own > least && own > 1:
-		t.told.Why = fmt.Sprintf("%s has %d of %d partitions, others have %d: it is too slow for so many", t.MemberName(owner), own, partitions, least)
-		return "uneven division"
-	case t.hot(w.partition) > 1.5:
-		t.told.Why = fmt.Sprintf("%s gets %.1f times as many records as the mean partition, too many for one member", t.Partitions[w.partition].Name, t.hot(w.partition))
-		return "hot partition"
-	case members >= partitions || own == 1:
-		t.told.Why = fmt.Sprintf("a record takes %s %s: one member cannot process what a partition gets", g.Name, span(g.Processing.Takes()))
-		return "too few partitions"
-	}
-	size := g.Size(g.PodsFor(members))
-	t.told.Why = fmt.Sprintf("%s of %s process fewer records than arrive", size, g.Name)
-	if members == 1 {
-		t.told.Why = fmt.Sprintf("1 member of %s processes fewer records than arrive", g.Name)
-	}
-	if g.Autoscaler != nil {
-		t.told.Why = fmt.Sprintf("%s had %s, too few for the records that arrived, and its autoscaler added others too late", g.Name, size)
-	}
-	return "too few members"
+	return t.blameCapacity(w, group, owner)
 }
 
-// blameFinding is where a record waited for a moment though nothing was broken: its partition may have moved.
-func (t *teller) blameFinding(w *wait, g *scenarios.Group) string {
-	for i := range t.Elections {
-		e := &t.Elections[i]
-		if e.Partition == w.partition && e.After.Epoch != e.Before.Epoch && e.At > w.from-g.Config.MetadataMinAge && e.At < w.to {
-			t.told.Why = t.Partitions[w.partition].Name + " got a new leader, and its consumer had to find it"
-			return "new leader"
+// blameCapacity explains the lag of a consumer that was busy all the time, at its normal speed.
+func (t *teller) blameCapacity(w *wait, group, owner int32) string {
+	g := &t.Spec.Groups[group]
+	shares := t.shares(group, w.to)
+	members, least := len(shares), len(t.Partitions)
+	for _, n := range shares { // order: a least
+		least = min(least, n)
+	}
+	d, own := demandOf(t.Spec, g), shares[owner]
+	class, why := d.bottleneck(members, w.to, w.to-w.from)
+	hottest, factor := t.hottestOf(owner, w)
+	switch {
+	case class != "" && class != classUneven && class != classHot:
+		t.told.Why = why
+		return class
+	case factor > 1.5 && factor-1 >= float64(own-least), class == classHot && factor > 1.1:
+		t.told.Why = fmt.Sprintf("%s is a hot partition: it gets %.1f times as many records as the mean partition, too many for one member", t.Partitions[hottest].Name, factor)
+		return classHot
+	case own > least && own > 1 && (g.Autoscaler == nil || class == classUneven):
+		t.told.Why = fmt.Sprintf("%s has %d of %d partitions, others have %d: it is too slow for so many", t.MemberName(owner), own, d.partitions, least)
+		return classUneven
+	}
+	before := len(t.shares(group, w.from))
+	if g.Autoscaler != nil && before < min(g.MostMembers(), d.partitions) {
+		t.told.Why = fmt.Sprintf("%s had %s, too few for the records that arrived, and its autoscaler added others too late", g.Name, g.Size(g.PodsFor(before)))
+		return classScaledLate
+	}
+	t.told.Why = fmt.Sprintf("%s was busy with a backlog: a record takes %s, and %s %s", g.Name, span(g.Processing.Takes()), handle(members), perSecond(float64(members)*recordsEach(g)))
+	if members >= d.partitions {
+		return classFewPartitions
+	}
+	return classFewMembers
+}
+
+// hottestOf returns the busiest partition that a member owned when a wait ended, and its load relative to the mean.
+func (t *teller) hottestOf(member int32, w *wait) (hottest int32, factor float64) {
+	owns := make([]bool, len(t.Partitions))
+	for i := range t.Ownerships {
+		if o := &t.Ownerships[i]; o.Member == member && o.At <= w.to {
+			owns[o.Partition] = o.Owns
 		}
 	}
-	return "nothing broken"
+	owns[w.partition] = true
+	records, ofTopic, partitions := make([]float64, len(t.Partitions)), map[int32]float64{}, map[int32]float64{}
+	for i := range t.Records {
+		if b := t.Records[i].Batch; b >= 0 {
+			records[t.Batches[b].Partition]++
+		}
+	}
+	for p := range t.Partitions {
+		ofTopic[t.Partitions[p].Topic] += records[p]
+		partitions[t.Partitions[p].Topic]++
+	}
+	for p := range t.Partitions {
+		topic := t.Partitions[p].Topic
+		if f := records[p] * partitions[topic] / max(ofTopic[topic], 1); owns[p] && f > factor {
+			hottest, factor = int32(p), f
+		}
+	}
+	return hottest, factor
+}
+
+// blameFinding is where a record waited though its consumer was idle: its partition may have moved, or the high
+// watermark may have waited for followers that were busy with a backlog.
+func (t *teller) blameFinding(w *wait, g *scenarios.Group) string {
+	moved := slices.ContainsFunc(t.Elections, func(e story.Registration) bool {
+		return e.Partition == w.partition && e.After.Epoch != e.Before.Epoch && e.At > w.from-g.Config.MetadataMinAge && e.At < w.to
+	})
+	switch {
+	case moved:
+		t.told.Why = t.Partitions[w.partition].Name + " got a new leader, and its consumer had to find it"
+		return "new leader"
+	case t.slowed(w.partition, w.from, w.to):
+		return "slow"
+	case t.isCopying(w.from, w.to):
+		return t.blameCopying(w.from, w.to)
+	}
+	t.told.Why = unknownCause(fmt.Sprintf("%s was mostly idle, and no fault, rebalance, quota or open transaction held up %s", g.Name, t.Partitions[w.partition].Name))
+	return classUnknown
 }
 
 // slowsDown says whether a fault makes the processing of a group take longer.
@@ -397,25 +450,4 @@ func (t *teller) shares(group int32, at time.Duration) map[int32]int {
 		}
 	}
 	return shares
-}
-
-// hot is how many times as many records a partition got as the mean one of its topic.
-func (t *teller) hot(p int32) float64 {
-	own, all, partitions := 0, 0, 0
-	for i := range t.Records {
-		b := t.Records[i].Batch
-		if b < 0 || t.Partitions[t.Batches[b].Partition].Topic != t.Partitions[p].Topic {
-			continue
-		}
-		all++
-		if t.Batches[b].Partition == p {
-			own++
-		}
-	}
-	for i := range t.Partitions {
-		if t.Partitions[i].Topic == t.Partitions[p].Topic {
-			partitions++
-		}
-	}
-	return float64(own) * float64(partitions) / float64(max(all, 1))
 }

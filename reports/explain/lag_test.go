@@ -24,11 +24,11 @@ func TestLagHasItsReason(t *testing.T) {
 		"poison-record":          "fails each time it is processed",
 		// Days
 		"emptied-at-once":            "readers had 0 members when it fell behind at 30.",
-		"one-hot-partition":          "the keys of apps give one partition more records than its one member",
+		"one-hot-partition":          "of the records to one hot partition",
 		"stuck-below-the-partitions": "KEDA kept readers at 22 members for 24 partitions",
 		"consumers-away":             "ledger fell behind when the members of ledger were stopped at 60 min",
 		"more-members-less-work":     "readers fell behind when processing slowed down in all clients at 12 min",
-		"burst-at-the-trough":        "had 200 members when it fell behind at 4.083 h, and its autoscaler added others too late",
+		"burst-at-the-trough":        "had 200 members when it fell behind at 04:05, and its autoscaler added others too late",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -44,14 +44,7 @@ func TestLagHasItsReason(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			cause := explain.CauseOfAll(set, spec, explain.Lag, 0)
-			if set.Plane == "batch" {
-				told, _, err := models.Follow(t.Context(), spec, models.Options{}, 0)
-				if err != nil {
-					t.Fatal(err)
-				}
-				cause = explain.Cause(told, explain.Lag)
-			}
+			cause := diagnose(t, set, spec, explain.Lag)
 			if !strings.Contains(cause.Why, want) {
 				t.Errorf("it is told to lag because %s; want %q in it", cause.Why, want)
 			}

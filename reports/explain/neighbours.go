@@ -64,7 +64,7 @@ func (t *teller) heldBack(longer time.Duration) bool {
 	t.told.Title = fmt.Sprintf("Records were old when consumers got them: the one of %s waited in its producer for %s.", seconds(r.At), span(longer))
 	t.step(r.At, "%s is generated", t.recordName(oldest))
 	t.step(r.At+longer, "it stands in %s", t.Partitions[t.Batches[r.Batch].Partition].Name)
-	t.told.Class = t.blameQuota("producer "+producer.Name, &producer.Config.Quota)
+	t.told.waited, t.told.Class = longer, t.blameQuota("producer "+producer.Name, &producer.Config.Quota)
 	return true
 }
 

@@ -21,10 +21,47 @@ func (t *teller) copying(from, to time.Duration) int32 {
 	return -1
 }
 
-func (t *teller) blameCopying(fault int32) string {
-	t.rule("A broker has one fetcher for each leader, with one request under way. Records that acks=all waits for come with the same responses as the replicas that are copied, and over the same links.",
-		"core/.../server/AbstractFetcherThread.scala; replica.fetch.response.max.bytes, num.replica.fetchers")
-	if h := t.Spec.Clusters[0].Brokers[0].Hardware; t.Spec.Faults[fault].Move.Throttle == scenarios.Unthrottled {
+// classCopying is a wait behind the traffic of replicas that are reassigned or catch up.
+const classCopying = "copying"
+
+// isCopying reports whether a reassignment or a restarted broker copied a backlog between two times.
+func (t *teller) isCopying(from, to time.Duration) bool {
+	return t.copying(from, to) >= 0 || t.catchingUp(from, to) != story.Nobody
+}
+
+// catchingUp returns a restarted broker that fetched a partition between two times while it was not in its ISR, or Nobody.
+func (t *teller) catchingUp(from, to time.Duration) int32 {
+	checked := map[[2]int32]bool{}
+	for i := range t.Copies {
+		c := &t.Copies[i]
+		if replica := [2]int32{c.Broker, c.Partition}; c.At > from && c.At <= to && !checked[replica] {
+			checked[replica] = true
+			restarted := func(l story.Life) bool { return l.Node == c.Broker && l.What == story.Started && l.At <= c.At }
+			if slices.ContainsFunc(t.Lives, restarted) && !t.Partitions[c.Partition].Has(t.StateAt(c.Partition, from+(to-from)/2).ISR, c.Broker) {
+				return c.Broker
+			}
+		}
+	}
+	return story.Nobody
+}
+
+func sharedFetcherRule() Rule {
+	return Rule{
+		"A broker has one fetcher for each leader, with one request under way. Records that acks=all waits for come with the same responses as the replicas that are copied, and over the same links.",
+		"core/.../server/AbstractFetcherThread.scala; replica.fetch.response.max.bytes, num.replica.fetchers",
+	}
+}
+
+// blameCopying explains a wait between two times for which isCopying is true.
+func (t *teller) blameCopying(from, to time.Duration) string {
+	t.told.Rules = append(t.told.Rules, sharedFetcherRule())
+	fault := t.copying(from, to)
+	if fault < 0 {
+		t.told.Why = fmt.Sprintf("%s of broker %d, which was catching up after its restart", why(classCopying), t.catchingUp(from, to)+1)
+	} else {
+		t.told.Why = why(classCopying) + " after " + faultAt(t.Spec, &t.Spec.Faults[fault])
+	}
+	if h := t.Spec.Clusters[0].Brokers[0].Hardware; fault >= 0 && t.Spec.Faults[fault].Move.Throttle == scenarios.Unthrottled {
 		throttle := fmt.Sprintf("%.0fMB/s", max(1, float64(min(h.NetworkBase, h.DiskWrite))/10e6))
 		t.cure(fmt.Sprintf("a throttle of %s on the move", throttle), "the move takes longer", scenarios.Override{Path: fmt.Sprintf("faults.%d.throttle", fault), Value: throttle})
 	}
@@ -32,7 +69,7 @@ func (t *teller) blameCopying(fault int32) string {
 		t.cure("smaller responses to followers (replica.fetch.response.max.bytes)", "more requests, and a broker that returns catches up more slowly",
 			t.brokerSetting("replica.fetch.response.max.bytes", int(unit.MiB)))
 	}
-	return "copying"
+	return classCopying
 }
 
 // switched tells, if it is so, that a group went on in another cluster between two instants.

@@ -158,6 +158,7 @@ func (t *teller) lostToRetention(id int32) {
 	}
 	if group, found := t.missing(id); found {
 		spec := &t.Spec.Groups[group]
+		t.told.Group = spec.Name
 		position := t.positionAt(group, p, at)
 		t.step(at, "group %s has not read it: it is at offset %s of %s, and the record is at %s", spec.Name, count(position), t.Partitions[p].Name, count(t.offsetOf(id)))
 		t.readers(group, p, r.At-30*time.Second, at)
@@ -399,6 +400,7 @@ func (t *teller) twiceWhy(again, before *story.Read, spec *scenarios.Group, comm
 		return
 	}
 	t.told.Class = "redelivered"
+	t.blameRedelivery(before, again, spec)
 	where := "no offset was committed yet"
 	if known {
 		where = "which was " + count(committed)

@@ -20,8 +20,8 @@ const (
 
 // Scaling tells what an autoscaler decided around the worst lag of its group, in a result of one
 // replication; false where no group has one. Of several groups it is the one that was furthest
-// behind.
-func Scaling(set *result.Set) (Telling, bool) {
+// behind. If lag, the diagnosis of the worst lag, is about that group, it decides what the autoscaler is blamed for.
+func Scaling(set *result.Set, lag *Telling) (Telling, bool) {
 	group, at, behind := furthest(set)
 	if group == "" {
 		return Telling{}, false
@@ -52,7 +52,7 @@ func Scaling(set *result.Set) (Telling, bool) {
 		}
 	}
 	if behind >= WorthTelling.Seconds() {
-		t.whyBehind(group, before)
+		t.blameAutoscaler(group, before, lag)
 	}
 	t.order()
 	return t.told, true
@@ -111,17 +111,40 @@ func decided(d *result.Decision) string {
 	return words
 }
 
-// whyBehind says what kept the group from having the members that it needed: what did so most
-// often before the worst.
-func (t *teller) whyBehind(group string, before []result.Decision) {
-	held, most, times := "", 0, map[string]int{}
-	for i := range before {
-		if d := &before[i]; d.Wanted > d.To {
+// blameAutoscaler adds the autoscaler's rule that agrees with the diagnosis of the lag. It adds none if the
+// autoscaler was not the cause.
+func (t *teller) blameAutoscaler(group string, before []result.Decision, lag *Telling) {
+	if lag == nil || lag.Group != group {
+		t.whyBehind(group, commonestLimit(before), before)
+		return
+	}
+	t.told.Why = lag.Why
+	switch lag.Class {
+	case classAtMaximum:
+		t.whyBehind(group, "maximum", before)
+	case classTolerance:
+		t.whyBehind(group, "tolerance of KEDA's HPA", before)
+	case classScaledLate: // a limit that it reached later did not cause the lag
+		growing := slices.DeleteFunc(slices.Clone(before), func(d result.Decision) bool { return d.Held == "maximum" || d.Held == "partitions" })
+		t.whyBehind(group, commonestLimit(growing), before)
+	}
+}
+
+// commonestLimit is what most often kept an autoscaler below the size that it wanted, or "".
+func commonestLimit(decisions []result.Decision) (held string) {
+	most, times := 0, map[string]int{}
+	for i := range decisions {
+		if d := &decisions[i]; d.Wanted > d.To {
 			if times[d.Held]++; times[d.Held] >= most {
 				held, most = d.Held, times[d.Held]
 			}
 		}
 	}
+	return held
+}
+
+// whyBehind adds the rule and the advice for what held a group back.
+func (t *teller) whyBehind(group, held string, before []result.Decision) {
 	key := "consumers." + group + ".autoscaler"
 	if (held == "" || held == "tolerance" || held == "stabilization") && wavered(before) {
 		t.rule("The autoscaler took members away and added some again soon after. Each change is a rebalance, in which partitions wait; what piles up meanwhile asks for the next change.", key)

@@ -43,7 +43,7 @@ func TestDecisionsAroundTheWorstLag(t *testing.T) {
 		{[]result.Decision{ofH(20, 8, 4, 4, ""), ofH(29, 4, 8, 8, ""), ofH(40, 8, 6, 6, "")}, "took members away and added some again soon after"},
 		{[]result.Decision{ofH(5, 8, 4, 4, ""), ofH(29, 4, 8, 8, ""), ofH(40, 8, 6, 6, "")}, "had the members that it wanted"},
 	} {
-		told, found := explain.Scaling(lagging(c.decisions...))
+		told, found := explain.Scaling(lagging(c.decisions...), nil)
 		if !found {
 			t.Fatal("nothing is told")
 		}
@@ -63,7 +63,7 @@ func TestDecisionsAroundTheWorstLag(t *testing.T) {
 			t.Errorf("a fault half an hour later is told of:\n%s", text.String())
 		}
 	}
-	if _, found := explain.Scaling(&result.Set{}); found {
+	if _, found := explain.Scaling(&result.Set{}, nil); found {
 		t.Error("something is told where no group has an autoscaler")
 	}
 }
@@ -80,7 +80,7 @@ func TestADayShortOfItsPartitions(t *testing.T) {
 		Groups: []scenarios.Group{{Name: "h", Topics: []int{0}, Members: 23, Autoscaler: &autoscale.Config{Kind: "keda", Max: 24, Parameters: map[string]float64{"tolerance": 0.1}}}},
 	}
 	const want = "KEDA kept h at 23 members for 24 partitions: the HPA's tolerance of 10 % leaves out the last ones"
-	if cause := explain.CauseOfAll(set, spec, explain.Lag, 0); cause.Why != want {
+	if cause := withoutReplay(t, set, spec, explain.Lag); cause.Why != want {
 		t.Errorf("%q, want %q", cause.Why, want)
 	}
 }

@@ -22,6 +22,7 @@ func (t *teller) stalled() bool {
 		return false
 	}
 	s := t.Stalls[p]
+	t.told.waited = longest
 	name := t.Partitions[p].Name
 	t.told.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this run.",
 		name, span(longest), seconds(s.From), seconds(s.To))

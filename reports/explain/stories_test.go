@@ -57,7 +57,7 @@ func TestStories(t *testing.T) {
 				var metric, class string
 				d.ScanArgs(t, "metric", &metric)
 				d.ScanArgs(t, "class", &class)
-				return story(t, parse(t, d.Input), metric, class)
+				return storyOf(t, parse(t, d.Input), metric, class)
 			})
 		})
 	}
@@ -77,8 +77,8 @@ func files(t *testing.T, patterns ...string) []string {
 	return all
 }
 
-// story tells of the first replication in which something of a class happened.
-func story(t *testing.T, spec *scenarios.Spec, metric, class string) string {
+// storyOf tells of the first replication in which something of a class happened.
+func storyOf(t *testing.T, spec *scenarios.Spec, metric, class string) string {
 	t.Helper()
 	for n := range within {
 		told, rep, err := models.Follow(t.Context(), spec, models.Options{}, n)

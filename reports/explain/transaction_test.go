@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -21,7 +20,7 @@ producers: [{name: p, topic: a, rate: 500/s, record_size: 1 KB, transactions: {e
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if why := explain.CauseOfAll(new(result.Set), spec, "records.lost.expired", 0).Why; strings.Contains(why, "transaction.timeout.ms") != want {
+		if why := withoutReplay(t, new(result.Set), spec, "records.lost.expired").Why; strings.Contains(why, "transaction.timeout.ms") != want {
 			t.Errorf("commits every %s: %q", every, why)
 		}
 	}

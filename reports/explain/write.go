@@ -15,7 +15,12 @@ import (
 func Write(to io.Writer, t *Telling, width int) error {
 	w := &writer{bufio.NewWriter(to), max(width, 60)}
 	w.paragraph("", "", t.Title)
-	w.line("")
+	if t.Why != "" {
+		w.paragraph("Root cause: ", "  ", t.Why)
+	}
+	if len(t.Steps) > 0 {
+		w.line("")
+	}
 	columns := 0
 	for i := range t.Steps {
 		columns = max(columns, utf8.RuneCountInString(t.clock(t.Steps[i].At)))

@@ -17,7 +17,7 @@ func lossWords(name string) string {
 			"lacks them, a lost machine takes what was not yet on the disk."
 	case "buffer":
 		return "The producer's buffer was full, and a record that found no room in max.block.ms was dropped by its application: " +
-			"the cluster took less than was offered for longer than the buffer holds."
+			"writes stalled, or were slower than the offered load, for longer than the buffer lasts."
 	case "expired":
 		return "The producer gave up: delivery.timeout.ms passed, or an error was final, before an acknowledgement came; the record is not in the log."
 	case "unconfirmed":
@@ -87,9 +87,9 @@ func (p *page) lossSummary(losses []loss) []block {
 		lost = lost || losses[i].name == "records.lost.acked"
 	}
 	if len(losses) == 0 {
-		words = append(words, fmt.Sprintf("Nothing was lost in %s.", result.Counted(p.set.Replications, "run")))
+		words = append(words, fmt.Sprintf("Nothing was lost in %s%s.", result.Counted(p.set.Replications, "run"), p.set.TruncationClause()))
 	} else if !lost {
-		words = append(words, "No acknowledged record was lost.")
+		words = append(words, "No acknowledged record was lost"+p.set.TruncationClause()+".")
 	}
 	if words = append(words, p.lossBound()); !p.provenSafe() {
 		words = append(words, p.lossProbability(), p.nines())

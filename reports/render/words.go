@@ -24,7 +24,7 @@ const tryLead = "Try"
 // function here; one that returns nothing is silent.
 func openings() []func(*result.Set) []statement {
 	return []func(*result.Set) []statement{
-		brokeInWords, alertsInWords, operationsInWords, speedInWords, requestsInWords, lostInWords, twiceInWords, failedInWords, stallInWords, lagInWords, quotasInWords, scalersInWords, nodesInWords, costInWords, causeInWords,
+		brokeInWords, zoneClientsInWords, alertsInWords, operationsInWords, speedInWords, requestsInWords, lostInWords, twiceInWords, failedInWords, stallInWords, imbalanceInWords, lagInWords, quotasInWords, scalersInWords, nodesInWords, costInWords, causeInWords,
 	}
 }
 
@@ -88,35 +88,19 @@ func speedInWords(set *result.Set) []statement {
 	return []statement{{lead: "Speed", words: rough(m.Mean, "records") + " records/s, as producers wait for each acknowledgement"}}
 }
 
-// A lossKind is an end of records that nobody wanted, as a sentence has it, with what it usually
-// comes from.
-type lossKind struct{ metric, one, many, why string }
+// A lossKind is a metric of lost records, with its singular and plural description.
+type lossKind struct{ metric, one, many string }
 
 // lossKinds are all of them, the worst first.
 func lossKinds() []lossKind {
 	return []lossKind{
-		{
-			"records.lost.acked", "acknowledged record", "acknowledged records",
-			"the next leader lacked what the old one had acknowledged",
-		}, {
-			"records.lost.buffer", "record that a full producer buffer dropped", "records that a full producer buffer dropped",
-			"the cluster took less than was offered, for longer than the buffers hold",
-		}, {
-			"records.lost.expired", "record that its producer gave up on", "records that producers gave up on",
-			"no acknowledgement came within delivery.timeout.ms",
-		}, {
-			"records.lost.unconfirmed", "record that was sent with acks=0", "records that were sent with acks=0",
-			"with acks=0 nobody hears that a record has not arrived",
-		}, {
-			"records.lost.client_crash", "record that was in the memory of a producer that died", "records that were in the memory of producers that died",
-			"a client keeps records in its memory until they are acknowledged",
-		}, {
-			"records.lost.retention", "record that was deleted before it was read", "records that were deleted before they were read",
-			"consumers lagged for longer than the log is kept",
-		}, {
-			"records.lost.skipped", "record that a group never processed", "records that a group never processed",
-			"offsets were committed before the records were processed",
-		},
+		{"records.lost.acked", "acknowledged record", "acknowledged records"},
+		{"records.lost.buffer", "record that a full producer buffer dropped", "records that a full producer buffer dropped"},
+		{"records.lost.expired", "record that its producer gave up on", "records that producers gave up on"},
+		{"records.lost.unconfirmed", "record that was sent with acks=0", "records that were sent with acks=0"},
+		{"records.lost.client_crash", "record that was in the memory of a producer that died", "records that were in the memory of producers that died"},
+		{"records.lost.retention", "record that was deleted before it was read", "records that were deleted before they were read"},
+		{"records.lost.skipped", "record that a group never processed", "records that a group never processed"},
 	}
 }
 
@@ -144,10 +128,13 @@ func lostInWords(set *result.Set) []statement {
 		lost = append(lost, words)
 	}
 	if len(lost) > 0 {
-		return []statement{{"Lost", strings.Join(lost, "; "), bad}}
+		return []statement{{"Lost", strings.Join(lost, "; ") + set.TruncationClause(), bad}}
 	}
 	if set.Overloaded() {
 		return []statement{{"Lost", "not known, for the reason above", unsure}}
+	}
+	if truncated := set.TruncationClause(); truncated != "" {
+		return []statement{{"Lost", "no unread records" + inRuns(set) + truncated, unsure}}
 	}
 	return []statement{{"Lost", "nothing" + inRuns(set) + couldBeLost(set), good}}
 }
@@ -284,35 +271,6 @@ func leaderless(set *result.Set, summed float64) string {
 	return "partitions had no leader, for " + rough(summed, "s") + " if their times are summed" + aRun(set)
 }
 
-func lagInWords(set *result.Set) []statement {
-	lag := worstOf(set, "lag.time")
-	if lag < noticed {
-		if _, read := set.Metric("lag.time"); !read || lag == 0 {
-			return nil
-		}
-		return []statement{{lead: "Consumers", words: "never a second behind"}}
-	}
-	words := "lagged by up to " + rough(lag, "s") + whenWorst(set)
-	if drain := worstOf(set, "lag.drain"); drain >= noticed/10. {
-		words += "; caught up within " + rough(drain, "s")
-	}
-	return []statement{{lead: "Consumers", words: words}}
-}
-
-// whenWorst is when the group that lagged most did so. What comes at random has no time of its own.
-func whenWorst(set *result.Set) string {
-	groups := set.Labelled("lag.time")
-	if len(groups) == 0 || len(set.About.Random) > 0 {
-		return ""
-	}
-	worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.Greatest(&a).Value, set.Greatest(&b).Value) })
-	line, found := set.SeriesNamed(worst.Name)
-	if !found || line.Worst() < 0 {
-		return ""
-	}
-	return " at " + rough(set.Grid.At(line.Worst()).Seconds(), "s")
-}
-
 // quotasInWords says who was throttled.
 func quotasInWords(set *result.Set) []statement {
 	return longestOf(set, "throttled.time", "Quotas", "%s was throttled for %s")
@@ -362,30 +320,16 @@ func costInWords(set *result.Set) []statement {
 	return []statement{{lead: "Cost", words: words}}
 }
 
-// causeInWords gives the cause and the tested fixes. Where nobody has looked into a run it says what such losses come from.
+// causeInWords gives the cause and the tested fixes. A result that was not analyzed, such as a measured one, has neither.
 func causeInWords(set *result.Set) []statement {
-	c := set.Cause
-	if c == nil {
-		return usualCause(set)
-	}
-	all := usualCause(set)
-	if c.Why != "" {
-		all = []statement{{lead: "Why", words: c.Why}}
-	}
-	if len(all) > 0 {
-		all[0].words += topicsOfCause(set)
-	}
-	return append(all, fixesInWords(set)...)
-}
-
-// usualCause is what the worst kind of loss that there was comes from.
-func usualCause(set *result.Set) []statement {
-	for _, l := range lossKinds() {
-		if meanOf(set, l.metric) > 0 {
-			return []statement{{lead: "Why", words: l.why}}
+	if set.Cause == nil {
+		if slices.ContainsFunc(lossKinds(), func(l lossKind) bool { return meanOf(set, l.metric) > 0 }) {
+			return []statement{{lead: "Why", words: "unknown: this result has no analysis of its cause"}}
 		}
+		return nil
 	}
-	return nil
+	why := cmp.Or(set.Cause.Why, "unknown")
+	return append([]statement{{lead: "Why", words: why + topicsOfCause(set)}}, fixesInWords(set)...)
 }
 
 // requestsInWords says how many requests of who calls services had an answer, and what became of the others.

@@ -29,7 +29,7 @@ func TestADayInWords(t *testing.T) {
 	}{
 		{"flow", 0, "Lost: nothing. Consumers: lagged by up to 240 s. Cost: 1,200 hours of consumers"},
 		{"flow", 12, "Lost: 12 acknowledged records (1.2 %). Consumers: lagged by up to 240 s. Cost: 1,200 hours of consumers. " +
-			"Why: the next leader lacked what the old one had acknowledged"},
+			"Why: unknown: this result has no analysis of its cause"},
 		{"batch", 0, "Lost: nothing. Consumers: lagged by up to 240 s"},
 	} {
 		b := result.NewBuilder(result.Header{Plane: c.plane, Origin: result.Simulated, Guarantees: []result.Guarantee{

@@ -62,7 +62,7 @@ func usualYear(set *result.Set) string {
 		return ""
 	}
 	if p.Mean == 0 {
-		words := "no acknowledged record is lost in any incident that was simulated"
+		words := "no acknowledged record is lost in any incident that was simulated" + set.TruncationClause()
 		if p.CI95.High > 0 {
 			words += "; the probability of any loss is below " + probability(p.CI95.High)
 		}

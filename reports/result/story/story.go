@@ -58,6 +58,13 @@ type Story struct {
 	Groups      []GroupState
 	Jams        []Jam
 	Timeouts    []TransactionTimeout
+	FullDisks   []FullDisk
+}
+
+// A FullDisk is a broker halting because its disk is full.
+type FullDisk struct {
+	At     time.Duration
+	Broker int32
 }
 
 // A TransactionTimeout is a coordinator aborting a transaction that exceeded transaction.timeout.ms.

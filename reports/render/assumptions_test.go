@@ -1,0 +1,108 @@
+package render
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/result"
+)
+
+// resultWith is a result of one run with these metrics, which must be in ascending order.
+func resultWith(metrics ...result.Metric) *result.Set {
+	return &result.Set{Replications: 1, Metrics: metrics}
+}
+
+func gauge(name string, value float64) result.Metric {
+	return result.Metric{Name: name, Kind: result.Gauge, Mean: value, Samples: []result.Column{{Name: "value", Values: []float64{value}}}}
+}
+
+func lineOf(name string, values ...float64) result.SeriesSummary {
+	return result.SeriesSummary{Name: name, Mean: values, Min: values, Max: values}
+}
+
+func wordsOf(statements []statement) (words string) {
+	for _, s := range statements {
+		words += s.words
+	}
+	return words
+}
+
+func TestTruncatedRecordsAreMentioned(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		lost, truncated float64
+		want            string
+	}{
+		{0, 0, "nothing"},
+		{0, 7, "no unread records, but 7 acknowledged records were truncated from the log after consumers had read them"},
+		{5, 5, "5 acknowledged records (5 %)"},
+		{5, 7, "5 acknowledged records (5 %); another 2 acknowledged records were truncated from the log after consumers had read them"},
+	} {
+		set := resultWith(gauge("records.generated", 100), gauge("records.lost.acked", c.lost), gauge("records.truncated", c.truncated))
+		if got := wordsOf(lostInWords(set)); got != c.want {
+			t.Errorf("%v lost and %v truncated: %q, want %q", c.lost, c.truncated, got, c.want)
+		}
+	}
+}
+
+func TestShortLagInALongOutageIsExplained(t *testing.T) {
+	t.Parallel()
+	for outage, want := range map[float64]bool{4 * 3600: true, 120: false} {
+		got := wordsOf(lagInWords(resultWith(gauge("lag.time", 113), gauge("leader.failover", outage))))
+		if strings.Contains(got, "lag counts only records that reached the log") != want {
+			t.Errorf("an outage of %v s: %q", outage, got)
+		}
+	}
+}
+
+func TestTimeOfThePeakLag(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		plane   string
+		age     []float64
+		backlog []float64
+		want    string
+	}{
+		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lagged by up to 100 s at about 00:15; caught up within 60 s"},
+		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lagged by up to 100 s at about 00:45; the backlog peaked at about 5 min and was gone 60 s later"},
+		// The samples missed the peak, so their maximum is not its time.
+		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lagged by up to 100 s; caught up within 60 s"},
+	} {
+		set := resultWith(gauge("lag.drain", 60), gauge("lag.time", 100), gauge("lag.time{group=g}", 100))
+		set.Plane, set.Grid, set.About.Duration = c.plane, result.Grid{Step: 10 * time.Minute, Count: 6}, time.Hour
+		set.Series = []result.SeriesSummary{lineOf("lag.records{group=g}", c.backlog...), lineOf("lag.time{group=g}", c.age...)}
+		if got := wordsOf(lagInWords(set)); got != c.want {
+			t.Errorf("%q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestZoneLossStatesThatClientsKeepRunning(t *testing.T) {
+	t.Parallel()
+	set := resultWith()
+	set.About.Faults = []result.Fault{{Words: "rack loss: rack a"}}
+	if got := wordsOf(zoneClientsInWords(set)); !strings.Contains(got, "producers and consumers keep running") {
+		t.Errorf("a zone loss: %q", got)
+	}
+	set.About.Faults = append(set.About.Faults, result.Fault{Words: "consumer crash: member 1 of g"})
+	if got := wordsOf(zoneClientsInWords(set)); got != "" {
+		t.Errorf("a zone loss in which a consumer dies too: %q", got)
+	}
+}
+
+func TestUnevenLeadersAreMentioned(t *testing.T) {
+	t.Parallel()
+	for want, leaders := range map[string][]float64{
+		"the brokers lead 0 to 9 partitions each, where 4 would be even": {3, 6, 0, 0, 0, 6, 9, 6, 6},
+		"": {4, 5, 4, 4, 3, 4, 4, 4, 4},
+	} {
+		set := resultWith()
+		for b, n := range leaders {
+			set.Series = append(set.Series, lineOf("leaders{broker="+result.Number(float64(b+1))+"}", n))
+		}
+		if got, _, _ := strings.Cut(wordsOf(imbalanceInWords(set)), ";"); got != want {
+			t.Errorf("%v: %q, want %q", leaders, got, want)
+		}
+	}
+}
