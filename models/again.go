@@ -26,29 +26,20 @@ func Again(ctx context.Context, spec *scenarios.Spec, options Options, number in
 	return builder.Set(), nil
 }
 
-// Count is Again for who wants to know only what was lost, and for how long what stood still: of a day it takes a
-// fraction of the time. The first incident is the one that the replication drew; all else that chance decides may be
-// another's.
+// Count is a faster Again. The flow model leaves out the time series, the load of brokers, and the latency
+// and lag that clients have without any fault. Its counts of records are the same as in Again.
 func Count(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*result.Set, error) {
 	name, err := ChoosePlane(spec, options.Plane)
 	if err != nil || name != "flow" {
 		return Again(ctx, spec, options, number)
 	}
 	day := flow.New(spec)
-	runner := day.NewRunner(newMarket(spec, options))
-	drawn, err := runner.Drawn(ctx, number)
-	if err != nil {
-		return nil, err
-	}
-	if drawn != nil {
-		number = drawn.Draw
-	}
-	counted, err := runner.Count(ctx, number)
+	sheet, err := day.NewRunner(newMarket(spec, options)).Tally(ctx, number)
 	if err != nil {
 		return nil, err
 	}
 	builder := result.NewBuilder(header(spec, name, options, day.Grid()))
-	if err := builder.Add(result.Replication{Index: number, Observations: counted.Sheet.Observations()}); err != nil {
+	if err := builder.Add(result.Replication{Index: number, Observations: sheet.Observations()}); err != nil {
 		return nil, err
 	}
 	return builder.Set(), nil

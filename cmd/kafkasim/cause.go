@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/advice"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -37,11 +36,17 @@ func (l *looker) lab() *advice.Lab {
 			}
 			return told, err
 		},
-		Again: func(ctx context.Context, changed *scenarios.Spec, n int) (*result.Set, error) {
+		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*story.Story, error) {
+			told, _, err := models.Follow(ctx, changed, options, n)
+			return told, err
+		},
+		Again: func(ctx context.Context, changed *scenarios.Spec, n int, full bool) (*result.Set, error) {
+			if full {
+				return models.Again(ctx, changed, options, n)
+			}
 			return models.Count(ctx, changed, options, n)
 		},
-		Riskier: func(changed *scenarios.Spec) bool { return guarantee.Riskier(l.spec, changed) },
-		Each:    models.OnAllCores,
+		Each: models.OnAllCores,
 	}
 }
 

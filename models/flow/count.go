@@ -32,6 +32,15 @@ func (r *Runner) Count(ctx context.Context, number int) (Count, error) {
 	return Count{Sheet: d.sheet(), Outages: d.outages()}, nil
 }
 
+// Tally is like Count, but draws exactly the incidents that Run draws.
+func (r *Runner) Tally(ctx context.Context, number int) (*tally.Sheet, error) {
+	d, err := r.live(ctx, number, 0)
+	if err != nil {
+		return nil, err
+	}
+	return d.sheet(), nil
+}
+
 // Outages returns the outages of a replication. It samples no incident and simulates no client, so it
 // is much faster than Count.
 func (p *Plane) Outages(ctx context.Context, number int) []Outage {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/advice"
 	"github.com/kafkasim/kafkasim/reports/check"
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -56,11 +55,17 @@ func judgedBy(tb testing.TB, spec *scenarios.Spec, options models.Options) (*res
 			}
 			return told, err
 		},
-		Again: func(ctx context.Context, changed *scenarios.Spec, n int) (*result.Set, error) {
+		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*story.Story, error) {
+			told, _, err := models.Follow(ctx, changed, options, n)
+			return told, err
+		},
+		Again: func(ctx context.Context, changed *scenarios.Spec, n int, full bool) (*result.Set, error) {
+			if full {
+				return models.Again(ctx, changed, options, n)
+			}
 			return models.Count(ctx, changed, options, n)
 		},
-		Riskier: func(changed *scenarios.Spec) bool { return guarantee.Riskier(spec, changed) },
-		Each:    models.OnAllCores,
+		Each: models.OnAllCores,
 	}
 }
 
@@ -74,8 +79,7 @@ func explained(t *testing.T, spec *scenarios.Spec) *result.Cause {
 	return set.Cause
 }
 
-// Each trouble has a reason and a way out that was seen to help: the best that costs no machines first,
-// then the best that does.
+// Each trouble has a reason and a way out that was seen to help: the best that costs no machines first.
 func TestEachTroubleHasAWayOut(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
@@ -83,7 +87,7 @@ func TestEachTroubleHasAWayOut(t *testing.T) {
 		name, scenario string
 		why            string // is in it
 		first          string // what is advised first; it begins so
-		never          string // what would not help
+		never          string // what would not help by itself
 	}{
 		{
 			"two controllers, one of them down", `scenario: quorum
@@ -251,7 +255,7 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 				t.Fatalf("advised is %+v; want %s first", cause.Cures, c.first)
 			}
 			for _, cure := range cause.Cures {
-				if c.never != "" && strings.Contains(strings.Join(cure.Set, " "), c.never) {
+				if c.never != "" && cure.Step == 1 && strings.Contains(strings.Join(cure.Set, " "), c.never) {
 					t.Errorf("%s is advised, and helps nobody here", c.never)
 				}
 			}
@@ -289,11 +293,11 @@ func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
 	spec := parse(t, string(embedded.Source), "runs=4")
 	set, lab := judged(t, spec)
 	again := lab.Again
-	lab.Again = func(ctx context.Context, changed *scenarios.Spec, n int) (*result.Set, error) {
-		if changed.Clusters[0].Controllers == spec.Clusters[0].Controllers {
+	lab.Again = func(ctx context.Context, changed *scenarios.Spec, n int, full bool) (*result.Set, error) {
+		if changed.Clusters[0].Controllers == spec.Clusters[0].Controllers || len(changed.Overrides) > len(spec.Overrides)+1 {
 			return nil, errors.New("a bug")
 		}
-		return again(ctx, changed, n)
+		return again(ctx, changed, n, full)
 	}
 	if err := lab.Explain(t.Context(), spec, set); err != nil {
 		t.Fatal(err)
@@ -302,7 +306,7 @@ func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
 		t.Errorf("advised is %+v; want three controllers, the only change that can be simulated", cures)
 	}
 	ended, end := context.WithCancel(t.Context())
-	lab.Again = func(context.Context, *scenarios.Spec, int) (*result.Set, error) {
+	lab.Again = func(context.Context, *scenarios.Spec, int, bool) (*result.Set, error) {
 		end()
 		return nil, ended.Err()
 	}

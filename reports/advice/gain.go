@@ -1,61 +1,86 @@
 package advice
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// gain says how much smaller a trouble became, to stand behind what was changed: as the first lines of a result
-// have it, records by the mean of all runs, and times by the worst.
-func (s *search) gain(c *candidate) string {
-	const digits = 3
-	metric := s.trouble.Metric
-	worst := of(s.set, metric, s.trouble.Run)
-	before, after := result.Round(worst, digits), result.Round(worst*(c.isWorst/c.wasWorst), digits)
-	noun := "record"
-	if strings.HasPrefix(metric, "requests.") {
-		noun = "request"
+// digits is the number of significant digits in a gain, as in the first lines of a result.
+const digits = 3
+
+// gainOf describes the effect of a step, to follow the description of the change.
+func gainOf(e *result.Effect) string {
+	if isTime(e.Metric) {
+		return timeGain(e) + " (" + evidence(e, "s") + ")"
 	}
-	records := func(what string) string {
-		m, _ := s.set.Metric(metric)
-		left := result.Round(m.Mean*c.is/c.was, digits)
-		words := result.Number(left) + " " + noun + "s are " + what
-		switch left {
-		case 0:
-			words = "no " + noun + "s are " + what
-		case 1:
-			words = "1 " + noun + " is " + what
-		}
-		words += ", instead of " + result.Number(result.Round(m.Mean, digits))
-		if s.set.Replications > 1 {
-			words += " a run"
+	noun, outcome := countedAs(e.Metric)
+	before, after := result.Number(rounded(e.Before)), rounded(e.After)
+	switch {
+	case e.Proven:
+		return fmt.Sprintf("no %ss are %s, instead of %s per run (proven for these faults)", noun, outcome, before)
+	case after == 0:
+		words := fmt.Sprintf("no %ss were %s in %s, instead of %s per run", noun, outcome, result.Counted(e.Runs, "test run"), before)
+		if high := e.Interval[1]; high.Known() {
+			words += " (95 % interval 0 … " + result.Number(rounded(high)) + ")"
 		}
 		return words
+	case after == 1:
+		return fmt.Sprintf("1 %s is %s per run instead of %s (%s)", noun, outcome, before, evidence(e, ""))
 	}
-	seconds := func(n float64) string { return result.Quantity(n, "s") }
+	return fmt.Sprintf("%s %ss are %s per run instead of %s (%s)", result.Number(after), noun, outcome, before, evidence(e, ""))
+}
+
+func timeGain(e *result.Effect) string {
+	before, after := result.Quantity(rounded(e.Before), "s"), "up to "+result.Quantity(rounded(e.After), "s")
+	if !isNoticeable(e.Metric, float64(e.After)) {
+		after = "less than " + result.Quantity(explain.WorthTelling.Seconds(), "s")
+	}
+	if e.Metric == explain.Stall {
+		return "writes stall for " + after + " instead of " + before
+	}
+	return "consumers lag by " + after + " instead of " + before
+}
+
+// evidence gives the interval of a figure and the number of runs behind it.
+func evidence(e *result.Effect, unit string) string {
+	runs := result.Counted(e.Runs, "test run")
+	if !e.Interval[1].Known() {
+		return runs
+	}
+	interval := result.Interval{Low: rounded(e.Interval[0]), High: rounded(e.Interval[1])}
+	return runs + "; 95 % interval " + result.QuantityInterval(interval, unit)
+}
+
+func rounded(f result.Figure) float64 { return result.Round(float64(f), digits) }
+
+// countedAs returns what a metric counts, and what happened to each.
+func countedAs(metric string) (noun, outcome string) {
+	noun = "record"
 	switch {
-	case metric == explain.Stall && after == 0:
-		return "writes go on instead of stalling for " + seconds(before)
-	case metric == explain.Lag && after == 0:
-		return "consumers keep up instead of lagging by " + seconds(before)
-	case metric == explain.Stall:
-		return "writes stall for " + seconds(after) + " instead of " + seconds(before)
-	case metric == explain.Lag:
-		return "consumers lag by " + seconds(after) + " instead of " + seconds(before)
-	case metric == explain.DuplicatedProduced:
-		return records("written twice")
-	case metric == explain.DuplicatedConsumed:
-		return records("processed twice")
-	case metric == explain.AtRisk:
-		return records("at risk")
-	case strings.HasPrefix(metric, "records.lost."):
-		return records("lost")
-	case noun == "request":
-		return records(map[string]string{"requests.dropped": "dropped", "requests.failed": "given up", explain.Open: "still open at the end"}[metric])
+	case metric == lostAcked:
+		noun = "acknowledged record"
+	case strings.HasPrefix(metric, "requests."):
+		noun = "request"
 	}
-	known, _ := scenarios.MetricByName(metric)
-	return metric + " is " + result.Quantity(after, known.Unit) + " instead of " + result.Quantity(before, known.Unit)
+	outcome, known := map[string]string{
+		"records.lost.buffer":       "dropped by full producer buffers",
+		"records.lost.expired":      "given up by producers",
+		"records.lost.unconfirmed":  "lost with acks=0",
+		"records.lost.client_crash": "lost in producer crashes",
+		"records.lost.retention":    "deleted before they are read",
+		"records.lost.skipped":      "skipped by consumers",
+		explain.DuplicatedProduced:  "written twice",
+		explain.DuplicatedConsumed:  "processed twice",
+		explain.AtRisk:              "at risk",
+		"requests.dropped":          "dropped",
+		"requests.failed":           "given up",
+		explain.Open:                "still open at the end",
+	}[metric]
+	if !known {
+		outcome = "lost"
+	}
+	return noun, outcome
 }

@@ -144,16 +144,18 @@ func acks1(p *scenarios.Producer) []scenarios.Override {
 // acksAll is acks=all for a producer, with as many copies as make that worth something.
 func (t *teller) acksAll(p *scenarios.Producer) []scenarios.Override {
 	set := []scenarios.Override{producerSetting(p, "acks", "all")}
-	topic := &t.Spec.Topics[p.Topic]
-	if topic.ReplicationFactor < wholeReplication {
-		more := t.replicas(topic, wholeReplication)
-		if more == nil {
-			return nil
+	for _, index := range p.Writes() {
+		topic := &t.Spec.Topics[index]
+		if topic.ReplicationFactor < wholeReplication {
+			more := t.replicas(topic, wholeReplication)
+			if more == nil {
+				return nil
+			}
+			set = append(set, more...)
 		}
-		set = append(set, more...)
-	}
-	if topic.Config.MinInsyncReplicas < wholeReplication-1 {
-		set = append(set, topicSetting(topic, "min.insync.replicas", wholeReplication-1))
+		if topic.Config.MinInsyncReplicas < wholeReplication-1 {
+			set = append(set, topicSetting(topic, "min.insync.replicas", wholeReplication-1))
+		}
 	}
 	return set
 }

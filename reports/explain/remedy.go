@@ -41,7 +41,7 @@ func remedies() []remedy {
 		{[]string{requests}, moreRoom},
 		{[]string{requests}, retriesOfCallers},
 		{[]string{requests}, patientCallers},
-		{[]string{"records.lost.acked", AtRisk}, waitForReplicas},
+		{[]string{"records.lost.acked", "records.lost.unconfirmed", AtRisk}, waitForReplicas},
 		{[]string{Stall, lost, Lag, latency}, pauseBetweenRestarts},
 		{[]string{Lag, "records.lost.buffer", "records.lost.expired", latency}, largerQuota},
 		{[]string{Lag}, shorterFetchWait},
@@ -168,7 +168,8 @@ func waitForReplicas(s *scene) []Cure {
 	var all []Cure
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		if p.Config.Acks == scenarios.AcksAll && s.spec.Topics[p.Topic].Config.MinInsyncReplicas >= wholeReplication-1 {
+		needsFewer := func(topic int) bool { return s.spec.Topics[topic].Config.MinInsyncReplicas < wholeReplication-1 }
+		if p.Config.Acks == scenarios.AcksAll && !slices.ContainsFunc(p.Writes(), needsFewer) {
 			continue
 		}
 		all = append(all, Cure{

@@ -1,0 +1,170 @@
+package advice_test
+
+import (
+	"bytes"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// causeWith simulates a scenario and returns its result, with the cause and the fixes.
+func causeWith(t *testing.T, spec *scenarios.Spec, options models.Options) *result.Set {
+	t.Helper()
+	set, lab := judgedBy(t, spec, options)
+	if err := lab.Explain(t.Context(), spec, set); err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+// summaryOf returns the terminal report of a result on one line, after a round trip through JSON.
+func summaryOf(t *testing.T, set *result.Set) string {
+	t.Helper()
+	var stored, text bytes.Buffer
+	if err := set.WriteJSON(&stored); err != nil {
+		t.Fatal(err)
+	}
+	read, err := result.Read(&stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := render.Terminal(&text, read, render.TerminalOptions{Width: 100}); err != nil {
+		t.Fatal(err)
+	}
+	t.Log(text.String())
+	return strings.Join(strings.Fields(text.String()), " ")
+}
+
+// fixesOf returns the fixes for a scenario and its summary. It checks that each figure is exactly what
+// the fix's flags produce with the same seed, if the fix was tested in all runs or proven.
+func fixesOf(t *testing.T, text, plane string, flags ...string) ([]result.Cure, string) {
+	t.Helper()
+	options := models.Options{Plane: plane, Workers: 2, Stock: new(models.Stock)}
+	set := causeWith(t, parse(t, text, flags...), options)
+	summary := summaryOf(t, set)
+	if set.Cause == nil || len(set.Cause.Cures) == 0 {
+		t.Fatal("no fix is offered")
+	}
+	for _, cure := range set.Cause.Cures {
+		if e := cure.Effect; e.Runs == set.Replications || e.Proven {
+			changed, err := models.Simulate(t.Context(), parse(t, text, slices.Concat(flags, cure.Set)...), options)
+			if err != nil {
+				t.Fatal(err)
+			}
+			const rounding = 1e-9
+			if got := figureOf(t, changed, e); got < float64(e.After)*(1-rounding) || got > float64(e.After)*(1+rounding) {
+				t.Errorf("%v gives %s = %g, but the fix says %g", cure.Set, e.Metric, got, e.After)
+			}
+		}
+	}
+	return set.Cause.Cures, summary
+}
+
+func wantFlags(t *testing.T, cure *result.Cure, flags ...string) {
+	t.Helper()
+	if got := slices.Sorted(slices.Values(cure.Set)); !slices.Equal(got, slices.Sorted(slices.Values(flags))) {
+		t.Errorf("step %d has the flags %v, want %v", cure.Step, cure.Set, flags)
+	}
+}
+
+func wantWords(t *testing.T, summary string, phrases ...string) {
+	t.Helper()
+	for _, phrase := range phrases {
+		if !strings.Contains(summary, phrase) {
+			t.Errorf("the summary lacks %q", phrase)
+		}
+	}
+}
+
+func TestFixCoversBothProducersInTheFlowModel(t *testing.T) {
+	effort.Long(t, "TestFixCoversAllProducersThatShareTheCause")
+	t.Parallel()
+	text, err := os.ReadFile("testdata/two-producers.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cures, summary := fixesOf(t, string(text), "auto")
+	wantFlags(t, &cures[0], "producers.web.config.acks=all", "producers.logs.config.acks=all",
+		"topics.b.replication_factor=3", "topics.b.config.min.insync.replicas=2")
+	wantWords(t, summary, "in topics ", "(topics ", "no acknowledged records are lost")
+}
+
+const pausedLeader = `scenario: paused
+duration: 20 s
+runs: 3
+cluster: {brokers: 3, racks: 3, config: {offsets.topic.num.partitions: 1}}
+topics:
+  - {name: a, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}
+  - {name: b, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}
+  - {name: c, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}
+producers:
+  - {name: web-*, count: 2, topic: a, rate: 10/s, record_size: 1 KiB, keys: {count: 100}, config: {acks: 1}}
+  - {name: logs, topic: b, rate: 10/s, record_size: 1 KiB, keys: {count: 100}, config: {acks: 1}}
+  - {name: safe, topic: c, rate: 10/s, record_size: 1 KiB}
+faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 14 s}]
+`
+
+func TestFixCoversAllProducersThatShareTheCause(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	for _, plane := range []string{"batch", "flow"} {
+		t.Run(plane, func(t *testing.T) {
+			t.Parallel()
+			cures, summary := fixesOf(t, pausedLeader, plane)
+			wantFlags(t, &cures[0], "producers.web-*.config.acks=all", "producers.logs.config.acks=all")
+			wantWords(t, summary, "in topics a and b", "(topics a and b)", "no acknowledged records are lost", "proven")
+		})
+	}
+}
+
+// A loss with another cause is reported, and the next step removes it. No bound covers a full buffer, so
+// that step does not promise that nothing is lost.
+func TestLossWithAnotherCauseIsReportedAndFixedNext(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	cures, summary := fixesOf(t, pausedLeader, "batch", "producers.safe.config.buffer.memory=40000", "producers.safe.config.max.block.ms=100")
+	remaining := cures[0].Effect.Remaining
+	if len(remaining) != 1 || remaining[0].Metric != "records.lost.buffer" || !slices.Equal(remaining[0].Topics, []string{"c"}) {
+		t.Errorf("after the first step %+v remains, want the buffer's loss in topic c", remaining)
+	}
+	if len(cures) < 2 || cures[1].Step != 2 || !slices.Equal(cures[1].Set[:len(cures[0].Set)], cures[0].Set) {
+		t.Fatalf("got %+v, want a second step that includes the flags of the first", cures)
+	}
+	if e := cures[1].Effect; e.Before != remaining[0].Mean || e.After >= e.Before || e.Proven || !(e.Interval[1] > 0) {
+		t.Errorf("the second step has the effect %+v, want less than %g and an interval above 0", e, remaining[0].Mean)
+	}
+	wantWords(t, summary, "Fix in addition, ")
+}
+
+// Each slow group gets the members that it needs. A group that lags for another reason gets none.
+func TestFixCoversAllGroupsThatShareTheCause(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const text = `scenario: groups
+duration: 20 s
+runs: 3
+cluster: {brokers: 3, config: {offsets.topic.num.partitions: 1}}
+topics: [{name: a, partitions: 2, replication_factor: 3}, {name: b, partitions: 3, replication_factor: 3}]
+producers:
+  - {name: web, topic: a, rate: 20/s, record_size: 1 KiB, keys: {count: 1000}}
+  - {name: logs, topic: b, rate: 20/s, record_size: 1 KiB, keys: {count: 1000}}
+consumers:
+  - {group: billing, topics: [a], members: 1, processing: {time: 80 ms}}
+  - {group: search, topics: [b], members: 1, processing: {time: 110 ms}}
+  - {group: batcher, topics: [b], members: 1, processing: {time: 1 ms}, config: {fetch.min.bytes: 1000000, fetch.max.wait.ms: 2000}}
+`
+	for _, plane := range []string{"batch", "flow"} {
+		t.Run(plane, func(t *testing.T) {
+			t.Parallel()
+			cures, _ := fixesOf(t, text, plane)
+			wantFlags(t, &cures[0], "consumers.billing.members=2", "consumers.search.members=3")
+		})
+	}
+}

@@ -1,0 +1,60 @@
+package advice
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// withFlags returns a scenario with further PATH=VALUE flags, or nil if it cannot run with them.
+func withFlags(spec *scenarios.Spec, flags []string) *scenarios.Spec {
+	changes := slices.Clone(spec.Overrides)
+	for _, flag := range flags {
+		change, err := scenarios.ParseOverride(flag)
+		if err != nil {
+			return nil
+		}
+		changes = append(changes, change)
+	}
+	changed, problems := scenarios.ParseFiles(spec.Source, []byte(spec.Text), changes, scenarios.ReadFiles(spec.Files))
+	if len(problems) > 0 || len(changed.Unrunnable()) > 0 {
+		return nil
+	}
+	return changed
+}
+
+// addsMachines reports whether flags add processes, disk space or replicas.
+func addsMachines(flags []string) bool {
+	return slices.ContainsFunc(flags, func(flag string) bool {
+		path := explain.PathOf(flag)
+		key := path[strings.LastIndexByte(path, '.')+1:]
+		return slices.Contains([]string{"brokers", "controllers", "replication_factor", "members", "instances", "max", "min", "disk"}, key)
+	})
+}
+
+// shortened replaces the flags for numbered entries, such as producers.app-1 to producers.app-30, with one
+// flag for producers.app-*, wherever that gives the same scenario.
+func shortened(original, changed *scenarios.Spec, flags []string) []string {
+	lastNumber := regexp.MustCompile(`^([^=]*\D)\d+([^=\d]*=)`)
+	var patterns []string
+	members := map[string][]string{}
+	for _, flag := range flags {
+		if pattern := lastNumber.ReplaceAllString(flag, "$1*$2"); pattern != flag {
+			if members[pattern] = append(members[pattern], flag); len(members[pattern]) == 2 {
+				patterns = append(patterns, pattern)
+			}
+		}
+	}
+	for _, pattern := range patterns {
+		shorter := slices.Clone(flags)
+		shorter[slices.Index(shorter, members[pattern][0])] = pattern
+		shorter = slices.DeleteFunc(shorter, func(flag string) bool { return slices.Contains(members[pattern], flag) })
+		if spec := withFlags(original, shorter); spec != nil && spec.SHA256 == changed.SHA256 {
+			flags = shorter
+		}
+	}
+	return flags
+}

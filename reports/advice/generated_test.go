@@ -1,0 +1,129 @@
+package advice_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// TestFixesAreReproducedWithOtherSeeds runs generated scenarios with several producers and groups, and then
+// runs each fix's flags with another seed. The new figure has to be within the fix's interval.
+//
+// A 95 % prediction interval misses one figure in twenty by chance, so single misses are only logged. The
+// test fails if the misses refute a coverage of 95 %, by a one-sided binomial test at 1 %. With 200 fixes,
+// that allows 18 misses. A proven figure must never be missed.
+func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
+	t.Parallel()
+	count := effort.Choose(1, 3, 200)
+	var fixes, misses, ran, advised atomic.Int64
+	t.Run("scenario", func(t *testing.T) {
+		for seed := range uint64(count) {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Parallel()
+				ran.Add(1)
+				text, options := severalClients(seed)
+				t.Log(text)
+				cause := causeWith(t, parse(t, text), options).Cause
+				if cause == nil || len(cause.Cures) == 0 {
+					return
+				}
+				advised.Add(1)
+				for i := range cause.Cures {
+					fixes.Add(1)
+					if !isReproduced(t, text, options, &cause.Cures[i], 1000+seed) {
+						misses.Add(1)
+					}
+				}
+			})
+		}
+	})
+	t.Logf("%d of %d scenarios got %d fixes, of which %d missed their interval", advised.Load(), ran.Load(), fixes.Load(), misses.Load())
+	const twoSided = 0.98
+	if stats.ClopperPearsonInterval(int(misses.Load()), int(fixes.Load()), twoSided).Low > 0.05 {
+		t.Errorf("%d of %d fixes missed their 95 %% interval", misses.Load(), fixes.Load())
+	}
+	if 2*advised.Load() < ran.Load() {
+		t.Errorf("only %d of %d scenarios got a fix, although most have a setting to correct", advised.Load(), ran.Load())
+	}
+}
+
+// isReproduced runs a scenario with a fix's flags and another seed, and checks the figure.
+func isReproduced(t *testing.T, text string, options models.Options, cure *result.Cure, seed uint64) bool {
+	t.Helper()
+	set, err := models.Simulate(t.Context(), parse(t, text, append(slices.Clone(cure.Set), fmt.Sprint("seed=", seed))...), options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := cure.Effect
+	got := figureOf(t, set, e)
+	within := float64(e.Interval[0]) <= got && got <= float64(e.Interval[1])
+	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v", within, set.Plane, cure.Step, got, cure.Headline(), cure.Gain, cure.Set)
+	if e.Proven && !within {
+		t.Errorf("%s is %g, although it was proven to be 0", e.Metric, got)
+	}
+	return within
+}
+
+// figureOf is the figure of a result that an effect predicts.
+func figureOf(t *testing.T, set *result.Set, e *result.Effect) float64 {
+	t.Helper()
+	m, found := set.Metric(e.Metric)
+	if !found {
+		t.Fatalf("the result has no metric %s", e.Metric)
+	}
+	if e.Statistic == "max" {
+		return set.Greatest(m).Value
+	}
+	return m.Mean
+}
+
+// severalClients generates a short scenario with two topics, two or three producers, two groups and one
+// fault. Most clients share a weak setting. One scenario in five uses the flow model.
+func severalClients(seed uint64) (string, models.Options) {
+	draw := rng.New(seed, "advice", "several clients")
+	pick := func(row ...string) string { return row[draw.IntN(len(row))] }
+	producer := func() string {
+		return pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}", "client: franz-go",
+			"config: {buffer.memory: 40000, max.block.ms: 200}", "config: {delivery.timeout.ms: 3000, request.timeout.ms: 2000}")
+	}
+	group := func() string {
+		return pick("processing: {time: 1 ms}", "processing: {time: 1 ms}, protocol: eager", "processing: {time: 1 ms}, client: franz-go",
+			"processing: {time: 150 ms}", "processing: {time: 40 ms}, commit: before_processing")
+	}
+	mostly := func(shared string, other func() string) string { return pick(shared, shared, shared, other()) }
+	var b strings.Builder
+	fmt.Fprintf(&b, "scenario: several-%d\nseed: %d\nduration: 20 s\nwarmup: 1 s\ndrain: 40 s\nruns: 8\n", seed, seed+1)
+	fmt.Fprintf(&b, "cluster: {brokers: 3, racks: 3, controllers: %s, config: {offsets.topic.num.partitions: 2}}\ntopics:\n", pick("1", "1", "0"))
+	for _, name := range []string{"a", "b"} {
+		fmt.Fprintf(&b, "  - {name: %s, partitions: 3, replication_factor: %s}\n", name,
+			pick("3, config: {min.insync.replicas: 2}", "3, config: {min.insync.replicas: 2}", "3", "2", "2, config: {min.insync.replicas: 2}"))
+	}
+	b.WriteString("producers:\n")
+	shared := producer()
+	for i := range 2 + draw.IntN(2) {
+		fmt.Fprintf(&b, "  - {name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}\n", i+1, "aba"[i], pick("5", "10"), mostly(shared, producer))
+	}
+	b.WriteString("consumers:\n")
+	shared = group()
+	for i := range 2 {
+		fmt.Fprintf(&b, "  - {group: g%d, topics: [%c], members: %s, %s}\n", i+1, "ab"[i], pick("1", "2"), mostly(shared, group))
+	}
+	fmt.Fprintf(&b, "faults: [{at: 3 s, duration: %s, %s}]\n", pick("12 s", "15 s"), pick(
+		"kind: broker_pause, target: broker 2", "kind: broker_pause, target: leader of a-0", "kind: broker_crash, target: broker 2",
+		"kind: machine_loss, target: leader of b-0", "kind: rack_loss, target: rack 2", "kind: consumer_crash, target: member 1 of g1",
+		"kind: slow_downstream, target: member 1 of g2, factor: 5",
+	))
+	options := models.Options{Plane: "batch", Workers: 1, Stock: new(models.Stock)}
+	if seed%5 == 4 {
+		options.Plane = "flow"
+	}
+	return b.String(), options
+}

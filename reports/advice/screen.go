@@ -1,0 +1,168 @@
+package advice
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/result"
+)
+
+// A candidate is a proposal, applied on top of the earlier steps.
+type candidate struct {
+	explain.Proposal
+	sample       *sample
+	addsMachines bool
+	isTried      bool // its confirmation has been attempted
+
+	screened *result.Set // its result in the screening run; nil if it could not be simulated
+	position int         // of the screening run in search.runs
+	cost     float64     // of one run; more than 1 if consumers get more records processed
+}
+
+// screen simulates each proposal in the run where the metric is worst, and returns those that reduce it
+// there without losing more records. Changes that rule out the loss come first, then those that need no
+// machines, and within each class the most effective.
+func (s *search) screen(ctx context.Context, previous *sample, metric string, diagnosed []result.Cure) []*candidate {
+	position := previous.worst(metric)
+	before, mostLost := previous.value(metric, position), slices.Max(previous.lost())
+	mostAcked := slices.Max(previous.values(lostAcked))
+	var passed []*candidate
+	start := s.spent
+	for some := range slices.Chunk(s.candidates(previous, metric, diagnosed), together) {
+		if s.spent-start+float64(len(some)) > s.tries || ctx.Err() != nil {
+			break
+		}
+		s.Each(len(some), func(i int) {
+			if set, err := s.Again(ctx, some[i].sample.spec, s.runs[position], false); err == nil {
+				some[i].screened = set
+			}
+		})
+		for _, c := range some {
+			if c.screened == nil { // a change that cannot be simulated is no advice
+				s.spent++
+				continue
+			}
+			c.position, c.cost = position, max(1, recordsHandled(c.screened, 0)/max(1, recordsHandled(s.set, s.runs[position])))
+			s.spent += c.cost
+			if valueIn(c.screened, metric, 0) <= (1-worthAdvice)*before && lostIn(c.screened) <= mostLost && valueIn(c.screened, lostAcked, 0) <= mostAcked {
+				passed = append(passed, c)
+			}
+		}
+	}
+	isProvable := func(c *candidate) bool { return isBounded(metric) && sparesAll(c.sample.spec) }
+	slices.SortStableFunc(passed, func(a, b *candidate) int {
+		return cmp.Or(
+			compareBools(isProvable(b), isProvable(a)),
+			compareBools(a.addsMachines, b.addsMachines),
+			cmp.Compare(valueIn(a.screened, metric, 0), valueIn(b.screened, metric, 0)),
+			cmp.Compare(lostIn(a.screened), lostIn(b.screened)),
+		)
+	})
+	return passed
+}
+
+// compareBools puts false before true.
+func compareBools(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
+}
+
+// candidates returns as many distinct proposals as the budget allows. It leaves out those that would
+// revise an earlier step.
+func (s *search) candidates(previous *sample, metric string, diagnosed []result.Cure) []*candidate {
+	var all []*candidate
+	seen := map[string]bool{previous.spec.SHA256: true}
+	for _, proposal := range explain.Proposals(previous.spec, metric, diagnosed, previous.affected(metric)) {
+		if len(all) == int(s.tries) {
+			break
+		}
+		path := explain.PathOf(proposal.Parts[0].Set[0])
+		if slices.ContainsFunc(previous.flags, func(flag string) bool { return explain.PathOf(flag) == path }) {
+			continue
+		}
+		c := newCandidate(previous, proposal)
+		if c == nil && len(proposal.Parts) > 1 {
+			c = newCandidate(previous, withValidParts(previous, proposal))
+		}
+		if c != nil && !seen[c.sample.spec.SHA256] {
+			seen[c.sample.spec.SHA256] = true
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// newCandidate applies a proposal. It returns nil if the scenario rejects it or if it weakens a guarantee.
+func newCandidate(previous *sample, proposal explain.Proposal) *candidate {
+	own := proposal.Cure().Set
+	changed := withFlags(previous.spec, own)
+	if changed == nil || guarantee.Riskier(previous.spec, changed) {
+		return nil
+	}
+	flags := slices.DeleteFunc(slices.Clone(previous.flags), func(earlier string) bool {
+		return slices.ContainsFunc(own, func(flag string) bool { return explain.PathOf(flag) == explain.PathOf(earlier) })
+	})
+	return &candidate{
+		Proposal: proposal, addsMachines: addsMachines(own),
+		sample: &sample{search: previous.search, spec: changed, flags: append(flags, own...)},
+	}
+}
+
+// withValidParts drops the parts that cannot be applied. Checking one means parsing the whole scenario,
+// so only the worst affected are checked and kept.
+func withValidParts(previous *sample, proposal explain.Proposal) explain.Proposal {
+	const maxChecked = 64
+	parts := proposal.Parts[:min(len(proposal.Parts), maxChecked)]
+	valid := []explain.Part{parts[0]}
+	for _, part := range parts[1:] {
+		if proposal.Parts = []explain.Part{parts[0], part}; newCandidate(previous, proposal) != nil {
+			valid = append(valid, part)
+		}
+	}
+	proposal.Parts = valid
+	return proposal
+}
+
+// withoutUnhelpedGroups drops the groups whose own lag did not improve in the screening run, because their
+// lag has another cause. It returns c itself if all groups improved.
+func (c *candidate) withoutUnhelpedGroups(previous *sample, metric string) *candidate {
+	if metric != explain.Lag || !c.IsForGroups() {
+		return c
+	}
+	proposal := c.Proposal
+	proposal.Parts = slices.DeleteFunc(slices.Clone(c.Parts), func(part explain.Part) bool {
+		name := metric + "{group=" + part.Name + "}"
+		return part.Name != c.Parts[0].Name && valueIn(c.screened, name, 0) > (1-worthAdvice)*previous.value(name, c.position)
+	})
+	if len(proposal.Parts) == len(c.Parts) {
+		return c
+	}
+	smaller := newCandidate(previous, proposal)
+	if smaller == nil {
+		return c
+	}
+	smaller.position, smaller.cost = c.position, c.cost
+	return smaller
+}
+
+// recordsHandled approximates the work of a run: each record is written, and processed by groups.
+func recordsHandled(set *result.Set, run int) float64 {
+	return valueIn(set, "records.generated", run) + valueIn(set, "records.delivered", run)
+}
+
+// lostIn is sample.lost for a single-run result.
+func lostIn(set *result.Set) float64 {
+	total := 0.0
+	for _, metric := range lossMetrics() {
+		total += valueIn(set, metric, 0)
+	}
+	return total
+}
