@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 
@@ -15,8 +16,11 @@ func (r *reader) ownNames(n *node, parameters []autoscale.Key) *node {
 	own := *n
 	own.entries = nil
 	for _, e := range n.entries {
+		if isOverridden(e, n, parameters) {
+			continue
+		}
 		if name, unit := nameOf(e.key, parameters); name != e.key && e.value.kind == scalarNode {
-			if n.get(name) != nil {
+			if slices.ContainsFunc(n.entries, func(o entry) bool { return o.key == name && !isOverridden(o, n, parameters) }) {
 				r.problem(e.at, "%s is what %s is, which is there too; keep one", e.key, name)
 				continue
 			}
@@ -34,6 +38,15 @@ func (r *reader) ownNames(n *node, parameters []autoscale.Key) *node {
 		own.entries = append(own.entries, e)
 	}
 	return &own
+}
+
+// isOverridden reports whether a later --set gives an autoscaler's entry a value under another of its names.
+func isOverridden(e entry, n *node, parameters []autoscale.Key) bool {
+	name, _ := nameOf(e.key, parameters)
+	return slices.ContainsFunc(n.entries, func(other entry) bool {
+		otherName, _ := nameOf(other.key, parameters)
+		return otherName == name && other.at.line < min(0, e.at.line)
+	})
 }
 
 // nameOf is the language's own name for a key of Kubernetes, or the key itself.

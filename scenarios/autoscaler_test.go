@@ -28,6 +28,16 @@ func TestKedasNamesMeanOurs(t *testing.T) {
 	}
 }
 
+func TestSetOverridesAnAutoscalerKeyUnderEitherName(t *testing.T) {
+	t.Parallel()
+	for written, set := range map[string]string{"maxReplicaCount": "max", "max": "maxReplicaCount"} {
+		spec := mustParse(t, small, "consumers.readers.autoscaler={kind: keda, lag_threshold: 10, "+written+": 4}", "consumers.readers.autoscaler."+set+"=7")
+		if got := spec.Groups[0].Autoscaler.Max; got != 7 {
+			t.Errorf("%s: 4 with --set %s=7 gives a maximum of %d", written, set, got)
+		}
+	}
+}
+
 func TestABehaviorBlockIsThereIfSomethingOfItIs(t *testing.T) {
 	t.Parallel()
 	const sync = 15 * time.Second
