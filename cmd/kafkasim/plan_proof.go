@@ -299,7 +299,7 @@ func (part *planPart) cause(c *result.Cause) {
 		return
 	}
 	cure := &c.Cures[0]
-	words, _, _ := strings.Cut(cure.Setting, ": ")
+	words := cure.Headline()
 	if cure.Gain != "" {
 		words += ": " + cure.Gain
 	}

@@ -113,12 +113,7 @@ func (s *search) hasBudget() bool {
 // runsToConfirm returns the worst run and those that follow it. A large budget buys more of them: three
 // confirmations take at most half of it.
 func runsToConfirm(set *result.Set, metric string, tries float64) []int {
-	worst := 0
-	for run := range set.Replications {
-		if valueIn(set, metric, run) > valueIn(set, metric, worst) {
-			worst = run
-		}
-	}
+	worst := worstRun(set, metric)
 	runs := make([]int, min(set.Replications, max(minConfirmations, int(tries/(2*maxFixes))), maxConfirmations))
 	for i := range runs {
 		runs[i] = (worst + i) % set.Replications

@@ -22,7 +22,7 @@ import (
 // that allows 18 misses. A proven figure must never be missed.
 func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 	t.Parallel()
-	count := effort.Choose(1, 3, 200)
+	count := effort.Choose(2, 5, 200)
 	var fixes, misses, ran, advised atomic.Int64
 	t.Run("scenario", func(t *testing.T) {
 		for seed := range uint64(count) {

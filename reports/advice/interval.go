@@ -51,19 +51,24 @@ func predict(previous, changed *sample, metric string) result.Interval {
 	}
 	// Records arrive at random, so a count varies at least as much as a Poisson count does.
 	half := float64(t * math.Sqrt(max(variance, mean)*share))
-	return result.Interval{Low: max(0, figure-half), High: max(figure+half, intermittentLimit(values, slices.Max(previous.values(metric))))}
+	high := figure + half
+	if slices.Contains(values, 0) {
+		high = max(high, intermittentLimit(values, max(slices.Max(previous.values(metric)), worstIn(changed.set, metric))))
+	}
+	return result.Interval{Low: max(0, figure-half), High: high}
 }
 
 // intermittentLimit bounds the mean of a count that is zero in some runs, for which Student's interval is
-// too narrow. It multiplies the upper limit of the share of affected runs (Clopper and Pearson) by the
-// worst count. If no run was affected, the worst count is taken from before the change.
-func intermittentLimit(values []float64, worstBefore float64) float64 {
+// too narrow. It allows for more affected runs like the worst one seen (Clopper and Pearson's limit of their
+// share), and for rare runs, none of which was seen, that are as bad as the worst one without the change.
+func intermittentLimit(values []float64, worstWithout float64) float64 {
+	n := len(values)
 	affected := len(slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return v == 0 }))
-	switch affected {
-	case len(values):
-		return 0
-	case 0:
-		return stats.UpperBound(len(values), confidence) * worstBefore
-	}
-	return stats.ClopperPearsonInterval(affected, len(values), confidence).High * slices.Max(values)
+	seen := stats.ClopperPearsonInterval(affected, n, confidence).High * slices.Max(values)
+	return max(seen, sum(values)/float64(n)+float64(stats.UpperBound(n, confidence)*worstWithout))
+}
+
+// worstIn is a metric's greatest value in any run of a result.
+func worstIn(set *result.Set, metric string) float64 {
+	return valueIn(set, metric, worstRun(set, metric))
 }

@@ -115,6 +115,9 @@ func (s *sample) affected(metric string) explain.Affected {
 		lucky := slices.DeleteFunc(s.names(explain.AtRisk, "producer"), func(name string) bool { return slices.Contains(a.Producers, name) })
 		a.Producers = append(a.Producers, lucky...)
 	}
+	if metric == explain.Lag { // it has figures for groups only
+		a.Topics = topicsReadBy(s.spec, a.Groups)
+	}
 	isAffected := func(topic int) bool { return slices.Contains(a.Topics, s.spec.Topics[topic].Name) }
 	if len(a.Producers) == 0 {
 		for i := range s.spec.Producers {
@@ -131,6 +134,20 @@ func (s *sample) affected(metric string) explain.Affected {
 		}
 	}
 	return a
+}
+
+// topicsReadBy returns the names of the topics that some groups read.
+func topicsReadBy(spec *scenarios.Spec, groups []string) []string {
+	var topics []string
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; slices.Contains(groups, g.Name) {
+			for _, topic := range g.Topics {
+				topics = append(topics, spec.Topics[topic].Name)
+			}
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
 }
 
 // names returns the values of a label for which a metric is noticeable, the worst first.
@@ -200,6 +217,17 @@ func valueIn(set *result.Set, metric string, run int) float64 {
 		return 0
 	}
 	return column[run]
+}
+
+// worstRun returns the run of a result in which a metric is greatest.
+func worstRun(set *result.Set, metric string) int {
+	worst := 0
+	for run := range set.Replications {
+		if valueIn(set, metric, run) > valueIn(set, metric, worst) {
+			worst = run
+		}
+	}
+	return worst
 }
 
 // figureIn is the maximum of a time over all runs of a result, or the mean of a count.

@@ -71,7 +71,7 @@ func (t *teller) cureAcksAll(producer *scenarios.Producer) {
 	}
 	price += "; while a member of the ISR does not respond nothing is acknowledged, for " + t.fencingTime()
 	if t.Spec.Topics[producer.Topic].ReplicationFactor < wholeReplication {
-		t.cure("acks=all with min.insync.replicas of 2, and a replication_factor of 3, so that one broker may be down: then a record is acknowledged when all of the ISR have it",
+		t.cure("acks=all with min.insync.replicas of 2, and a replication_factor of 3: then a record is acknowledged when all of the ISR have it, and one broker may be down",
 			price, t.acksAll(producer)...)
 		return
 	}

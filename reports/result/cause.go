@@ -1,7 +1,6 @@
 package result
 
 import (
-	"slices"
 	"strings"
 	"time"
 )
@@ -78,14 +77,6 @@ func Quoted(word string) string {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
-// SameKeys reports whether two cures change the same of a scenario.
-func (c Cure) SameKeys(other Cure) bool {
-	return slices.EqualFunc(c.Set, other.Set, func(a, b string) bool {
-		key, _, _ := strings.Cut(a, "=")
-		return strings.HasPrefix(b, key+"=")
-	})
 }
 
 type (
