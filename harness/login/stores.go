@@ -46,37 +46,44 @@ func readJKS(source []byte, password string, keyPassword *string) (s store, err 
 		return s, errPassword
 	}
 	for _, alias := range all.Aliases() {
-		if entry, err := all.GetTrustedCertificateEntry(alias); err == nil {
-			if s.trusted, err = appendCertificate(s.trusted, entry.Certificate.Content); err != nil {
-				return s, err
-			}
-			continue
+		if err := s.addJKSEntry(all, alias, keyPassword); err != nil {
+			return s, err
 		}
-		if keyPassword == nil { // Java trusts the certificate of a key too
-			if chain, err := all.GetPrivateKeyEntryCertificateChain(alias); err == nil && len(chain) > 0 {
-				if s.trusted, err = appendCertificate(s.trusted, chain[0].Content); err != nil {
-					return s, err
-				}
-			}
-			continue
-		}
-		entry, err := all.GetPrivateKeyEntry(alias, []byte(*keyPassword))
-		if err != nil {
-			return s, errors.New("has a key that cannot be opened: ssl.key.password is wrong")
-		}
-		key, err := x509.ParsePKCS8PrivateKey(entry.PrivateKey)
-		if err != nil {
-			return s, errors.New("has a key that is not supported")
-		}
-		var chain []*x509.Certificate
-		for _, c := range entry.CertificateChain {
-			if chain, err = appendCertificate(chain, c.Content); err != nil {
-				return s, err
-			}
-		}
-		s.own = append(s.own, owned(key, chain))
 	}
 	return s, nil
+}
+
+// addJKSEntry adds a certificate or a key. If keyPassword is nil, it adds only the certificate of a
+// key, which Java trusts too.
+func (s *store) addJKSEntry(all keystore.KeyStore, alias string, keyPassword *string) error {
+	if entry, err := all.GetTrustedCertificateEntry(alias); err == nil {
+		s.trusted, err = appendCertificate(s.trusted, entry.Certificate.Content)
+		return err
+	}
+	encoded, err := all.GetPrivateKeyEntryCertificateChain(alias)
+	if err != nil || len(encoded) == 0 {
+		return errors.New("has a key without a certificate")
+	}
+	var chain []*x509.Certificate
+	for _, c := range encoded {
+		if chain, err = appendCertificate(chain, c.Content); err != nil {
+			return err
+		}
+	}
+	if keyPassword == nil {
+		s.trusted = append(s.trusted, chain[0])
+		return nil
+	}
+	entry, err := all.GetPrivateKeyEntry(alias, []byte(*keyPassword))
+	if err != nil {
+		return errors.New("has a key that cannot be opened: ssl.key.password is wrong")
+	}
+	key, err := x509.ParsePKCS8PrivateKey(entry.PrivateKey)
+	if err != nil {
+		return errors.New("has a key that is not supported")
+	}
+	s.own = append(s.own, owned(key, chain))
+	return nil
 }
 
 func appendCertificate(all []*x509.Certificate, der []byte) ([]*x509.Certificate, error) {

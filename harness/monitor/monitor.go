@@ -76,20 +76,14 @@ func Ask(ctx context.Context, p *Prometheus, q Question) (*Past, error) {
 		{"the members of groups", working(), 1, "%s", coarse, q.Groups, &past.Members},
 		{"the lag of groups", behind(), 1, "%s", fine, q.Groups, &past.Lag},
 	} {
-		var best metric
-		covered := 0.0
-		for _, m := range one.names {
-			found, err := p.look(ctx, one.at, m, one.how, q.Labels, one.known)
-			if err != nil {
-				return nil, err
-			}
-			if c := coverage(found); c > covered {
-				best, covered, *one.to = m, c, found
-			}
-			if covered >= enoughCoverage {
-				break
-			}
+		best, found, err := mostComplete(one.names, func(m metric) (map[string][]float64, error) {
+			return p.look(ctx, one.at, m, one.how, q.Labels, one.known)
+		})
+		if err != nil {
+			return nil, err
 		}
+		*one.to = found
+		covered := coverage(found)
 		if covered == 0 {
 			if len(one.known) > 0 {
 				past.Untold = append(past.Untold, one.what+": Prometheus has none of this cluster under a name of the usual exporters")
@@ -105,6 +99,24 @@ func Ask(ctx context.Context, p *Prometheus, q Question) (*Past, error) {
 	}
 	past.Warnings = slices.Concat(p.warnings, past.Warnings)
 	return past, nil
+}
+
+// mostComplete returns the first metric with enough coverage, or else the one with the most.
+func mostComplete(metrics []metric, look func(metric) (map[string][]float64, error)) (best metric, values map[string][]float64, err error) {
+	covered := 0.0
+	for _, m := range metrics {
+		found, err := look(m)
+		if err != nil {
+			return best, nil, err
+		}
+		if c := coverage(found); c > covered {
+			best, values, covered = m, found, c
+		}
+		if covered >= enoughCoverage {
+			break
+		}
+	}
+	return best, values, nil
 }
 
 // look returns the values of a metric for the known topics or groups.
