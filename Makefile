@@ -47,7 +47,7 @@ build: ## build bin/kafkasim
 
 # Go needs a second to find that nothing has changed, and make none. A folder counts too: it is
 # newer when a file has gone.
-bin/kafkasim: go.mod go.sum $(shell find cmd harness internal models reports scenarios sim -name testdata -prune -o ! -name '*_test.go' ! -name '*.md' -print)
+bin/kafkasim: go.mod go.sum $(shell find alerts cmd harness internal models reports scenarios sim -name testdata -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@go build -o $@ ./cmd/kafkasim && touch $@
 
 dist: ## build archives for Linux, macOS and Windows with their checksums, in dist/

@@ -14,10 +14,10 @@ inputs:
 runs:
   using: composite
   steps:
-    # A tag may move, and a branch does: what is built is known by its files.
+    # Tags and branches move, so the cache key is a checksum of the source files.
     - id: source
       shell: bash
-      run: echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum cmd harness models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
+      run: echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum alerts cmd harness internal models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
     - id: built
       uses: actions/cache@v6
       with:

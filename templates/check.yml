@@ -1,10 +1,13 @@
-# A job of GitLab that checks scenarios in a merge request: docs/ci.md.
+# A GitLab job that checks scenarios against their baseline. See docs/ci.md.
 spec:
   inputs:
     kafkasim:
       description: URL of the repository that kafkasim is built from
     version:
-      description: Its commit or tag
+      description: Commit, tag or branch of that repository
+    stage:
+      description: Stage that the job runs in; it must be one of the project's stages
+      default: test
     scenarios:
       description: Files and folders with scenarios, with spaces between them
       default: kafka/
@@ -15,25 +18,32 @@ spec:
       description: More flags of kafkasim check, such as --faults standard
       default: ""
 ---
+# The job has no rules, so it runs in the pipelines that the project already has. A rule for merge
+# requests would create a second pipeline, and GitLab would then ignore the project's own tests.
 kafkasim:
+  stage: $[[ inputs.stage ]]
   image: golang:1.26
-  rules: [{if: $CI_PIPELINE_SOURCE == "merge_request_event"}] # each one: without a pipeline none can be merged
   variables:
     CGO_ENABLED: "0"
   cache:
     key: kafkasim-$[[ inputs.version ]]
     paths: [.kafkasim/bin/]
+    when: always
   script:
+    # Tags and branches move, so the cached binary is used only if it was built from the same commit.
     - |
-      if [ ! -x .kafkasim/bin/kafkasim ]; then
-        rm -rf .kafkasim
-        git clone -q "$[[ inputs.kafkasim ]]" .kafkasim/source
-        git -C .kafkasim/source checkout -q "$[[ inputs.version ]]"
+      rm -rf .kafkasim/source
+      git clone -q --filter=blob:none --no-checkout "$[[ inputs.kafkasim ]]" .kafkasim/source
+      git -C .kafkasim/source checkout -q "$[[ inputs.version ]]" --
+      commit=$(git -C .kafkasim/source rev-parse HEAD)
+      if [ ! -x .kafkasim/bin/kafkasim ] || [ "$(cat .kafkasim/bin/commit 2>/dev/null)" != "$commit" ]; then
+        rm -rf .kafkasim/bin
         go build -C .kafkasim/source -o "$PWD/.kafkasim/bin/" ./cmd/kafkasim
+        echo "$commit" > .kafkasim/bin/commit
       fi
     - .kafkasim/bin/kafkasim check $[[ inputs.scenarios ]] --baseline "$[[ inputs.baseline ]]" --junit junit.xml $[[ inputs.flags ]]
   allow_failure:
-    exit_codes: [98] # it cannot be said yet
+    exit_codes: [98] # inconclusive
   artifacts:
     when: always
     reports:

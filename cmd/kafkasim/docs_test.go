@@ -89,7 +89,7 @@ func standIns() []standIn {
 	return []standIn{
 		{`^git clone <this repository> kafkasim && cd kafkasim$`, "commands run in a clone's root already", ""},
 		{`^CGO_ENABLED=0 go build -C "\$GITHUB_ACTION_PATH" `, "a build takes seconds, and .ci/install does it", `mkdir -p "$RUNNER_TEMP/kafkasim" && cp bin/kafkasim "$RUNNER_TEMP/kafkasim/"`},
-		{`(?s)^if .* git clone -q "<URL of kafkasim>" .* go build -C `, ".ci/install does it", "mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/"},
+		{`(?s)^rm -rf .*git clone .* "<URL of kafkasim>" .* go build -C `, "TestGitLabJobRebuildsWhenTheSourceChanges runs it", "mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/"},
 		{`^make build$`, "bin/kafkasim is there", ""},
 		{`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`, "TestRealYourCluster does that to a cluster, which wrote this", "cp docs/your-cluster/mine.yaml mine.yaml"},
 		{`^bin/kafkasim init --from-cluster .* --prometheus `, "TestInitFromPrometheus does it", ""},

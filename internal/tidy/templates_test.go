@@ -1,0 +1,110 @@
+package tidy
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+)
+
+func readRootFile(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("..", "..", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// A folder that is missing from one of these lists leaves users with a stale binary.
+func TestSourceListsCoverTheBinary(t *testing.T) {
+	t.Parallel()
+	needed := []string{"go.mod", "go.sum"}
+	for _, p := range list(t, "-deps", "-json=ImportPath", module+"/cmd/kafkasim") {
+		if path, own := strings.CutPrefix(p.ImportPath, module+"/"); own {
+			folder, _, _ := strings.Cut(path, "/")
+			needed = append(needed, folder)
+		}
+	}
+	if !slices.Contains(needed, "sim") {
+		t.Fatalf("go list found only %v", needed)
+	}
+	for _, c := range []struct{ file, pattern string }{
+		{"action.yml", `key=.* find (.*) -type f`},
+		{"Makefile", `(?m)^bin/kafkasim: (.*) -name testdata`},
+	} {
+		found := regexp.MustCompile(c.pattern).FindStringSubmatch(readRootFile(t, c.file))
+		if found == nil {
+			t.Fatalf("%s has no list of sources", c.file)
+		}
+		for _, source := range slices.Compact(slices.Sorted(slices.Values(needed))) {
+			if !slices.Contains(strings.Fields(found[1]), source) {
+				t.Errorf("%s does not list %s, which the binary is built from", c.file, source)
+			}
+		}
+	}
+}
+
+// gitLabTemplate returns the inputs and the job of the GitLab template.
+func gitLabTemplate(t *testing.T) (inputs map[string]struct{ Default string }, job map[string]any) {
+	t.Helper()
+	head, body, _ := strings.Cut(readRootFile(t, "templates/check.yml"), "\n---\n")
+	var header struct {
+		Spec struct {
+			Inputs map[string]struct{ Default string }
+		}
+	}
+	var jobs map[string]map[string]any
+	if err := yaml.Unmarshal([]byte(head), &header); err != nil {
+		t.Fatal(err)
+	}
+	if err := yaml.Unmarshal([]byte(body), &jobs); err != nil || len(jobs) != 1 {
+		t.Fatalf("the template must define one job and no workflow or stages: %v, %v", jobs, err)
+	}
+	return header.Spec.Inputs, jobs["kafkasim"]
+}
+
+// A job without rules runs in branch pipelines, or wherever workflow:rules allow. With a rule for
+// merge requests it gets a pipeline of its own, and only that one would have to succeed.
+//
+// Source: GitLab's lib/gitlab/ci/config/entry/processable.rb and doc/user/project/merge_requests/auto_merge.md.
+func TestGitLabJobJoinsTheExistingPipeline(t *testing.T) {
+	t.Parallel()
+	inputs, job := gitLabTemplate(t)
+	for _, key := range []string{"rules", "only", "except"} {
+		if job[key] != nil {
+			t.Errorf("the job has %s: %v", key, job[key])
+		}
+	}
+	if job["stage"] != "$[[ inputs.stage ]]" || inputs["stage"].Default != "test" {
+		t.Errorf("the stage is %v, with the default %q", job["stage"], inputs["stage"].Default)
+	}
+}
+
+// The job's build step runs against a local repository, with a function in place of the compiler.
+func TestGitLabJobRebuildsWhenTheSourceChanges(t *testing.T) {
+	t.Parallel()
+	_, job := gitLabTemplate(t)
+	build := strings.NewReplacer("$[[ inputs.kafkasim ]]", "file://$PWD/upstream", "$[[ inputs.version ]]", "$1").Replace(job["script"].([]any)[0].(string))
+	shell := exec.CommandContext(t.Context(), "bash", "-ec", `
+go() { mkdir -p .kafkasim/bin; install .kafkasim/source/text .kafkasim/bin/kafkasim; echo -n 'built '; }
+publish() { echo $1 > upstream/text; git -C upstream add text; git -C upstream -c user.name=test -c user.email=test@example.com commit -qm $1; }
+job() { `+build+`
+cat .kafkasim/bin/kafkasim; }
+git init -qb main upstream; git -C upstream config uploadpack.allowFilter true
+publish one; git -C upstream tag v1; git -C upstream branch stable; first=$(git -C upstream rev-parse --short HEAD)
+job main; job main
+publish two
+job main; job v1; job stable; job $first`)
+	shell.Dir = t.TempDir()
+	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + shell.Dir, "GIT_CONFIG_NOSYSTEM=1"}
+	out, err := shell.CombinedOutput()
+	if want := "built one\none\nbuilt two\nbuilt one\none\none\n"; err != nil || string(out) != want {
+		t.Errorf("got %v:\n%s\nwant:\n%s", err, out, want)
+	}
+}
