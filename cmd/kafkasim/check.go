@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -100,7 +99,7 @@ type candidate struct {
 	text   text
 	spec   *scenarios.Spec
 	before *scenarios.Spec // the baseline's; nil without
-	entry  *gate.Entry
+	change *gate.Change    // nil for a scenario that the baseline does not have
 }
 
 // check judges scenarios and writes the result everywhere it was asked for.
@@ -124,7 +123,7 @@ func (s *session) check(ctx context.Context, names []string, o *checkOptions) er
 	if others > 0 {
 		report.Notes = append(report.Notes, result.Counted(others, "other YAML file")+" without scenario: at the top, left out")
 	}
-	candidates, broken, problems := readCandidates(texts, baseline)
+	candidates, broken, problems := readCandidates(texts)
 	out, err := s.claimReport(o)
 	if err != nil {
 		return err
@@ -134,6 +133,10 @@ func (s *session) check(ctx context.Context, names []string, o *checkOptions) er
 		report.Notes = append(report.Notes, "nothing was run: mend what is broken first")
 		s.say("%s", strings.TrimRight(problems, "\n"))
 		return errors.Join(s.writeReport(report, out), ended(report.ExitCode()))
+	}
+	gone, err := s.matchBaseline(baseline, o, names, candidates)
+	if err != nil {
+		return err
 	}
 	entries, err := s.judgeAll(ctx, candidates, o, report)
 	if err != nil {
@@ -145,17 +148,18 @@ func (s *session) check(ctx context.Context, names []string, o *checkOptions) er
 		return err
 	}
 	if o.update {
-		return s.updateBaseline(candidates, entries, o, report, out)
+		return s.updateBaseline(gone.obsolete, entries, o, report, out)
 	}
-	if gone := unheld(baseline, o.baseline, candidates); len(gone) > 0 {
-		report.Notes = append(report.Notes, "in the baseline, and deleted or renamed since, so that nothing is compared with it: "+strings.Join(gone, ", "))
+	gone.addTo(report)
+	if o.baseline != "" && report.Count(gate.Worse) > 0 {
+		report.Notes = append(report.Notes, "If the change is intended, run check with --update-baseline and commit "+o.baseline+".")
 	}
 	return errors.Join(s.writeReport(report, out), ended(report.ExitCode()))
 }
 
-// readCandidates parses the scenarios, and finds what the baseline has of them. What is broken is a
+// readCandidates parses the scenarios. What is broken is a
 // case already; said shows its problems to a person.
-func readCandidates(texts []text, baseline *gate.Baseline) (candidates []candidate, broken []gate.Case, said string) {
+func readCandidates(texts []text) (candidates []candidate, broken []gate.Case, said string) {
 	first := map[string]string{}
 	for _, t := range texts {
 		spec, problems := t.parse()
@@ -172,7 +176,7 @@ func readCandidates(texts []text, baseline *gate.Baseline) (candidates []candida
 			continue
 		}
 		first[spec.Name] = t.name
-		candidates = append(candidates, candidate{text: t, spec: spec, entry: baseline.Find(spec.Name)})
+		candidates = append(candidates, candidate{text: t, spec: spec})
 	}
 	return candidates, broken, said
 }
@@ -181,15 +185,7 @@ func readCandidates(texts []text, baseline *gate.Baseline) (candidates []candida
 func (s *session) judgeAll(ctx context.Context, candidates []candidate, o *checkOptions, report *gate.Report) ([]gate.Entry, error) {
 	changed := 0
 	for i := range candidates {
-		b := &candidates[i]
-		if b.entry == nil {
-			continue
-		}
-		var err error
-		if b.before, err = specOf(b.entry); err != nil {
-			return nil, usage(fmt.Errorf("%s: %s: %w", o.baseline, b.entry.Name, err))
-		}
-		if b.before.SHA256 != b.spec.SHA256 {
+		if b := &candidates[i]; b.before != nil && b.before.SHA256 != b.spec.SHA256 {
 			changed++
 		}
 	}
@@ -203,7 +199,7 @@ func (s *session) judgeAll(ctx context.Context, candidates []candidate, o *check
 		}
 		b := &candidates[i]
 		for i := range cases { // without a baseline nothing is new
-			cases[i].New = cases[i].New && o.baseline != ""
+			cases[i].New = (cases[i].New || b.before == nil) && o.baseline != ""
 			cases[i].Locate(b.before, b.spec)
 		}
 		report.Cases = append(report.Cases, cases...)
@@ -211,24 +207,6 @@ func (s *session) judgeAll(ctx context.Context, candidates []candidate, o *check
 	}
 	report.Notes = append(report.Notes, e.notes...)
 	return entries, nil
-}
-
-// guaranteeLines are guarantees as a baseline lists them.
-func guaranteeLines(all []guarantee.Guarantee) []string {
-	var lines []string
-	for _, g := range all {
-		lines = append(lines, strings.Join(g.Subjects, ", ")+": "+g.Words)
-	}
-	return lines
-}
-
-// changeWords are changes of guarantees with whom they concern.
-func changeWords(changes []guarantee.Change) []string {
-	var words []string
-	for _, c := range changes {
-		words = append(words, strings.Join(c.Subjects, ", ")+": "+c.Words)
-	}
-	return words
 }
 
 // reportFiles are the files of a check, begun before anything runs; nil: not asked for.
@@ -265,19 +243,17 @@ func (s *session) writeReport(r *gate.Report, out reportFiles) error {
 
 // updateBaseline writes the baseline without the scenarios that are gone, and says what it holds. Another
 // check may have written it while this one ran.
-func (s *session) updateBaseline(candidates []candidate, entries []gate.Entry, o *checkOptions, report *gate.Report, out reportFiles) error {
+func (s *session) updateBaseline(gone []string, entries []gate.Entry, o *checkOptions, report *gate.Report, out reportFiles) error {
 	if slices.ContainsFunc(entries, func(e gate.Entry) bool { return e.Name == "" }) {
 		report.Notes = append(report.Notes, o.baseline+" was not written: time was up before all runs were done; give them longer with --max-time")
 		return errors.Join(s.writeReport(report, out), ended(report.ExitCode()))
 	}
-	var gone []string
 	var next *gate.Baseline
 	if err := out.baseline.alone(func() error {
 		now, err := s.readBaseline(o.baseline, true)
 		if err != nil {
 			return err
 		}
-		gone = unheld(now, o.baseline, candidates)
 		next = updated(now, gone, entries)
 		return out.baseline.commitBy(next.Write)
 	}); err != nil {

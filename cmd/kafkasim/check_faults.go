@@ -18,19 +18,19 @@ func (e *examiner) standardFaults(ctx context.Context, b *candidate, in *gate.In
 	cases, skipped := standard.Of(b.spec, b.text.read)
 	var before []standard.Case
 	if b.before != nil {
-		before, _ = standard.Of(b.before, scenarios.ReadFiles(b.entry.Files))
+		before, _ = standard.Of(b.before, scenarios.ReadFiles(b.change.Entry.Files))
 	}
 	for _, words := range skipped {
 		e.notes = append(e.notes, b.spec.Name+": skipped "+words)
 	}
 	for i, c := range cases {
 		begun := time.Now()
-		own := candidate{text: b.text, spec: c.Spec}
+		own := candidate{text: b.text, spec: c.Spec, change: b.change}
 		if k := slices.IndexFunc(before, func(o standard.Case) bool { return o.Name == c.Name }); k >= 0 {
 			own.before = before[k].Spec
 		}
 		e.left = len(cases) - i + len(cases)*e.after
-		judged := gate.Input{Source: in.Source, Now: gate.Side{Spec: c.Spec}, Alpha: e.alpha / float64(len(cases)), Reporting: true}
+		judged := gate.Input{Source: in.Source, Now: gate.Side{Spec: c.Spec}, Alpha: e.alpha / float64(len(cases)), Reporting: true, Scope: in.Scope}
 		judged.Unchanged = own.before != nil && own.before.SHA256 == c.Spec.SHA256
 		err := e.runs(ctx, &own, &judged)
 		var one gate.Case

@@ -125,42 +125,6 @@ func keptSpec(name, source string, set []string, files []scenarios.File) (*scena
 	return spec, nil
 }
 
-// isGone reports whether the file of an entry does not exist any more: neither from here, nor beside the
-// baseline, which may have been written from another folder. Where its own folder is not here nothing can be said.
-func isGone(e *gate.Entry, baseline string) bool {
-	if _, embedded := scenarios.ByName(e.Source); embedded {
-		return false
-	}
-	source := filepath.FromSlash(e.Source)
-	if _, err := os.Stat(filepath.Dir(source)); err != nil {
-		return false
-	}
-	for _, path := range []string{source, filepath.Join(filepath.Dir(baseline), filepath.Base(source))} {
-		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-			return false
-		}
-	}
-	return true
-}
-
-// unheld names the scenarios of a baseline that nothing is held against any more, as they were deleted or
-// have another name now.
-func unheld(b *gate.Baseline, baseline string, candidates []candidate) []string {
-	var names []string
-	if b == nil {
-		return nil
-	}
-	for i := range b.Scenarios {
-		e := &b.Scenarios[i]
-		checked := slices.ContainsFunc(candidates, func(c candidate) bool { return c.spec.Name == e.Name })
-		renamed := slices.ContainsFunc(candidates, func(c candidate) bool { return filepath.ToSlash(c.text.name) == e.Source })
-		if !checked && (renamed || isGone(e, baseline)) {
-			names = append(names, e.Name)
-		}
-	}
-	return names
-}
-
 // updated is the baseline with new entries, without the scenarios that are gone.
 func updated(b *gate.Baseline, gone []string, entries []gate.Entry) *gate.Baseline {
 	out := &gate.Baseline{}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/check"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -40,12 +39,10 @@ type examiner struct {
 // were not all done.
 func (e *examiner) examine(ctx context.Context, b *candidate) ([]gate.Case, gate.Entry, error) {
 	begun := time.Now()
-	now := guarantee.Of(b.spec)
 	in := gate.Input{Source: b.text.name, Now: gate.Side{Spec: b.spec}, Alpha: e.alpha, Figures: e.o.figures}
 	if b.before != nil {
-		before := guarantee.Of(b.before)
-		in.Lost, in.Won = changeWords(guarantee.Weaker(before, now)), changeWords(guarantee.Stronger(before, now))
-		in.Unchanged, in.Recorded = b.before.SHA256 == b.spec.SHA256, b.entry.Figures
+		in.Lost, in.Won, in.Notes, in.Scope = b.change.Lost, b.change.Won, b.change.Notes, b.change.Scope
+		in.Unchanged, in.Recorded = b.before.SHA256 == b.spec.SHA256, b.change.Entry.Figures
 	}
 	if e.o.guarantees {
 		return []gate.Case{gate.Guarantees(&in)}, gate.Entry{}, nil
@@ -64,7 +61,7 @@ func (e *examiner) examine(ctx context.Context, b *candidate) ([]gate.Case, gate
 	if in.Now.Set.Partial { // figures of fewer runs would be other ones each time
 		return []gate.Case{c}, gate.Entry{}, err
 	}
-	return []gate.Case{c}, gate.EntryOf(filepath.ToSlash(b.text.name), b.spec, guaranteeLines(now), in.First), err
+	return []gate.Case{c}, gate.EntryOf(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.First), err
 }
 
 // runs runs a scenario, and the baseline's as often where that is another one.
@@ -78,16 +75,39 @@ func (e *examiner) runs(ctx context.Context, b *candidate, in *gate.Input) error
 	if b.before == nil {
 		return nil
 	}
+	aligned, renamed := b.change.Align(b.before, b.spec)
 	before := set
 	if pair {
-		old := *b.before // with the same random numbers, and as often
-		old.Seed, old.Replications = b.spec.Seed, set.Replications
-		if before, err = e.once(ctx, &old, b.spec.Name+" as it was", nil); err != nil {
+		if before, err = e.runBefore(ctx, b, aligned, renamed, set.Replications); err != nil {
 			return err
 		}
 	}
-	in.Before = &gate.Side{Spec: b.before, Set: judged(before, b.before)}
+	in.Before = &gate.Side{Spec: aligned, Set: judged(before, aligned)}
 	return nil
+}
+
+// runBefore runs the baseline's scenario under the current names and with the current seed, so that
+// both versions share their random numbers.
+func (e *examiner) runBefore(ctx context.Context, b *candidate, aligned *scenarios.Spec, renamed bool, runs int) (*result.Set, error) {
+	run := func(spec scenarios.Spec) (*result.Set, error) {
+		spec.Seed, spec.Replications = b.spec.Seed, runs
+		return e.once(ctx, &spec, b.spec.Name+" as it was", nil)
+	}
+	if !renamed || len(aligned.Alerts) == 0 {
+		return run(*aligned)
+	}
+	// The baseline's alert rules select series by the old names, so they need a run of their own.
+	original, err := run(*b.before)
+	if err != nil {
+		return nil, err
+	}
+	withoutRules := *aligned
+	withoutRules.Alerts = nil
+	set, err := run(withoutRules)
+	if err == nil {
+		set.Alerts = original.Alerts
+	}
+	return set, err
 }
 
 // judged is a result with the verdicts of a scenario's objectives. The result itself keeps its own.

@@ -3,149 +3,247 @@ package guarantee
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// A Change is a guarantee that another setup gives to another degree.
+// A Change is a guarantee whose level differs between two setups.
 type Change struct {
 	Kind     string
-	Subjects []string // for whom it is another one
-	Words    string   // what holds now, by which settings, and what held before: a plain sentence
-	Settings []string // that did it, as in acks=1
+	Subjects []string // the topics and clients that it affects
+	Words    string   // what holds now, the settings responsible, and what held before
+	Settings []string // the settings responsible, as in acks=1
 }
 
-// Weaker lists what held before and does not now, or to a lesser degree.
-func Weaker(before, after []Guarantee) []Change {
-	return changes(before, after, func(was, is int) bool { return is < was })
+// A Diff is the result of comparing two setups.
+type Diff struct {
+	Weaker, Stronger []Change
+	// Producers and Groups pair the clients of both setups, the most certain pair first.
+	Producers, Groups []Pair
 }
 
-// Stronger lists what holds now and did not before, or to a lesser degree.
-func Stronger(before, after []Guarantee) []Change {
-	return changes(before, after, func(was, is int) bool { return is > was })
-}
-
-// Riskier reports whether a changed scenario promises less of what keeps records from being lost, or has a producer
-// that waits for fewer replicas: with a min.insync.replicas of 1 acks=all promises no more than acks=1, and keeps more.
+// Riskier reports whether a changed scenario weakens a guarantee against the loss of records.
 func Riskier(before, after *scenarios.Spec) bool {
-	for i := range min(len(before.Producers), len(after.Producers)) {
-		if after.Producers[i].Config.Acks < before.Producers[i].Config.Acks {
-			return true
-		}
-	}
-	return slices.ContainsFunc(Weaker(Of(before), Of(after)), func(c Change) bool {
+	was, is := NewSetup(before), NewSetup(after)
+	diff := Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnyLikeness))
+	return slices.ContainsFunc(diff.Weaker, func(c Change) bool {
 		return slices.Contains([]string{Copies, RacksLost, OnDisk, CleanLeaders, NoneSkipped, FromPosition}, c.Kind)
 	})
 }
 
-// changes holds what was said of each subject against what is said of it now. A subject that one
-// side knows by its pattern alone, as in events-*, is held against that; one that the other side
-// does not know is nobody's change.
-func changes(before, after []Guarantee, told func(was, is int) bool) []Change {
-	was, is := lookUp(before), lookUp(after)
-	c := comparison{before: before, after: after, told: told, found: map[[2]int]int{}, lone: map[string]bool{}}
-	for i := range after {
-		for _, subject := range after[i].Subjects {
-			for _, k := range was.of(after[i].Kind, subject) {
-				c.note(k, i, subject)
-			}
+// Compare compares the guarantees of each pair of topics, and of the producers and groups that use
+// them. Clients are paired by name, workload and settings, so a rename does not hide a change.
+func Compare(before, after *Setup, topics []Pair) Diff {
+	c := comparison{before: before, after: after, topics: topics, at: map[string]int{}, writeCache: map[writePair][]delta{}}
+	for _, t := range topics {
+		c.compareTopics(t)
+	}
+	c.compareWrites()
+	c.compareReads()
+	order := append(kinds(), RetentionTime, RetentionBytes)
+	slices.SortStableFunc(c.deltas, func(a, b delta) int { return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)) })
+	for _, d := range c.deltas {
+		if d.Subjects = distinct(d.Subjects); d.weaker {
+			c.diff.Weaker = append(c.diff.Weaker, d.Change)
+		} else {
+			c.diff.Stronger = append(c.diff.Stronger, d.Change)
 		}
 	}
-	for k := range before {
-		for _, subject := range before[k].Subjects {
-			if _, there := is.exact[before[k].Kind+"\n"+subject]; !there {
-				for _, i := range is.of(before[k].Kind, subject) {
-					c.note(k, i, subject)
-				}
-			}
-		}
-	}
-	c.leaveOut()
-	order := kinds()
-	slices.SortStableFunc(c.out, func(a, b Change) int {
-		return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind))
-	})
-	return c.out
+	c.diff.Producers, c.diff.Groups = distinct(c.diff.Producers), distinct(c.diff.Groups)
+	return c.diff
 }
 
-// A comparison is changes under construction.
+// distinct removes repeated values and keeps the order of the others.
+func distinct[T comparable](values []T) []T {
+	seen := map[T]bool{}
+	return slices.DeleteFunc(values, func(v T) bool {
+		repeated := seen[v]
+		seen[v] = true
+		return repeated
+	})
+}
+
+// A delta is a change with its direction.
+type delta struct {
+	weaker bool
+	Change
+}
+
+// A writePair has all that the change in a producer's guarantees depends on.
+type writePair struct {
+	was, is           producer
+	wasTopic, isTopic topic
+}
+
+// A comparison collects the changes between two setups.
 type comparison struct {
-	before, after []Guarantee
-	told          func(was, is int) bool
-	found         map[[2]int]int  // where in out, by the two guarantees
-	lone          map[string]bool // subjects whose records may have one copy before or after, and not both
-	out           []Change
+	before, after *Setup
+	topics        []Pair
+	diff          Diff
+	deltas        []delta
+	at            map[string]int // index in deltas by Words
+	writeCache    map[writePair][]delta
 }
 
-// leaveOut leaves out what needs no word of its own: a record's only copy goes with its rack, and
-// with its machine's power.
-func (c *comparison) leaveOut() {
-	c.out = slices.DeleteFunc(c.out, func(w Change) bool {
-		return (w.Kind == RacksLost || w.Kind == OnDisk) && !slices.ContainsFunc(w.Subjects, func(s string) bool { return !c.lone[s] })
-	})
-}
-
-// note adds a subject of which before[k] was said, and after[i] is.
-func (c *comparison) note(k, i int, subject string) {
-	was, is := &c.before[k], &c.after[i]
-	if !c.told(was.Level, is.Level) {
-		return
-	}
-	at, there := c.found[[2]int{k, i}]
-	if !there {
-		at = len(c.out)
-		c.found[[2]int{k, i}] = at
-		did := slices.DeleteFunc(slices.Clone(is.Settings), func(s string) bool { return slices.Contains(was.Settings, s) })
-		if len(did) == 0 {
-			did = is.Settings
+// record adds a subject to each of the changes. Subjects with the same change share an entry.
+func (c *comparison) record(deltas []delta, subject func() string) {
+	for _, d := range deltas {
+		i, known := c.at[d.Words]
+		if !known {
+			i, c.at[d.Words], c.deltas = len(c.deltas), len(c.deltas), append(c.deltas, d)
 		}
-		c.out = append(c.out, Change{
-			Kind: is.Kind, Settings: did,
-			Words: fmt.Sprintf("%s (%s); before: %s", is.Words, strings.Join(did, ", "), was.Words),
+		c.deltas[i].Subjects = append(c.deltas[i].Subjects, subject())
+	}
+}
+
+// withFormerName returns the current name, followed by the former one if that differs.
+func withFormerName(was, is string) string {
+	if was == is {
+		return is
+	}
+	return is + " (was " + was + ")"
+}
+
+func (c *comparison) topicLabel(t Pair) string {
+	return withFormerName(c.before.TopicName(t.Before), c.after.TopicName(t.After))
+}
+
+// compareTopics compares the guarantees that do not depend on a client. A topic without producers is
+// judged for a producer with Kafka's defaults, so that its replication settings are covered too.
+func (c *comparison) compareTopics(t Pair) {
+	was, is := &c.before.topics[t.Before], &c.after.topics[t.After]
+	deltas := deltasOf([]Guarantee{elections(was)}, []Guarantee{elections(is)})
+	keepsLoad := c.after.topicItems[t.After].load >= c.before.topicItems[t.Before].load
+	deltas = append(deltas, retentionChanges(&c.before.Spec.Topics[t.Before], &c.after.Spec.Topics[t.After], keepsLoad)...)
+	if len(c.before.writes.ofTopic[t.Before]) == 0 || len(c.after.writes.ofTopic[t.After]) == 0 {
+		standard := producer{acks: scenarios.AcksAll, idempotence: true}
+		deltas = append(deltas, c.writeDeltas(standard, standard, t)...)
+	}
+	c.record(deltas, func() string { return "topic " + c.topicLabel(t) })
+}
+
+// writeDeltas compares the guarantees of two producers, each for its topic.
+func (c *comparison) writeDeltas(was, is producer, t Pair) []delta {
+	id := writePair{was, is, c.before.topics[t.Before], c.after.topics[t.After]}
+	deltas, cached := c.writeCache[id]
+	if cached {
+		return deltas
+	}
+	deltas = deltasOf(c.before.writeGuarantees(was, t.Before), c.after.writeGuarantees(is, t.After))
+	// With min.insync.replicas=1, acks=all guarantees no more than acks=1, but loses far fewer records.
+	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d delta) bool { return d.Kind == Copies }) {
+		setting := acksSetting(is.acks)
+		deltas = append(deltas, delta{true, Change{
+			Kind: Copies, Settings: []string{setting},
+			Words: "the leader acknowledges a record without waiting for its in-sync followers (" + setting + "); before: " + acksSetting(was.acks),
+		}})
+	}
+	c.writeCache[id] = deltas
+	return deltas
+}
+
+func (c *comparison) compareWrites() {
+	was, is := &c.before.writes, &c.after.writes
+	paired, compared := make([]bool, len(is.items)), map[Pair]bool{}
+	for _, t := range c.topics {
+		compared[t] = true
+	}
+	for _, p := range matchClients(was, is, c.topics) {
+		paired[p.After] = true
+		clients, t := Pair{was.client[p.Before], is.client[p.After]}, Pair{was.topic[p.Before], is.topic[p.After]}
+		if clients.Before < len(c.before.Spec.Producers) && clients.After < len(c.after.Spec.Producers) {
+			c.diff.Producers = append(c.diff.Producers, clients)
+		}
+		if !compared[t] { // the producer has moved to another topic
+			compared[t] = true
+			c.compareTopics(t)
+		}
+		c.record(c.writeDeltas(c.before.producers[clients.Before], c.after.producers[clients.After], t), func() string {
+			return withFormerName(was.items[p.Before].name, is.items[p.After].name) + " → " + c.topicLabel(t)
 		})
 	}
-	c.out[at].Subjects = append(c.out[at].Subjects, subject)
-	c.lone[subject] = c.lone[subject] || is.Kind == Copies && min(was.Level, is.Level) < 2
+	// A new producer weakens a topic if it has a weaker guarantee than every earlier one. Availability
+	// is exempt: a new acks=all producer does not stop the acks=1 producers from writing.
+	c.compareAdded(was, is, paired, func(old, added int, t Pair) []delta {
+		deltas := c.writeDeltas(c.before.producers[was.client[old]], c.after.producers[is.client[added]], t)
+		return slices.DeleteFunc(slices.Clone(deltas), func(d delta) bool { return d.Kind == BrokersAway || d.Kind == RacksAway })
+	}, "%s (new) → %s")
 }
 
-// An index finds guarantees by kind and subject.
-type index struct {
-	exact    map[string]int
-	patterns []pattern
+func (c *comparison) compareReads() {
+	was, is := &c.before.reads, &c.after.reads
+	between := func(old, now int) []delta {
+		a, b := &c.before.groups[was.client[old]], &c.after.groups[is.client[now]]
+		if *a == *b {
+			return nil
+		}
+		return deltasOf(readGuarantees(a), readGuarantees(b))
+	}
+	paired := make([]bool, len(is.items))
+	for _, p := range matchClients(was, is, c.topics) {
+		paired[p.After] = true
+		c.diff.Groups = append(c.diff.Groups, Pair{was.client[p.Before], is.client[p.After]})
+		c.record(between(p.Before, p.After), func() string {
+			return "group " + withFormerName(was.items[p.Before].name, is.items[p.After].name) + " on " + c.after.TopicName(is.topic[p.After])
+		})
+	}
+	// Groups read independently, so a new one weakens a topic only by ending its at-least-once delivery.
+	c.compareAdded(was, is, paired, func(old, added int, _ Pair) []delta {
+		return slices.DeleteFunc(between(old, added), func(d delta) bool {
+			return d.Kind != NoneSkipped || commits(&c.after.groups[is.client[added]]).Level > 0
+		})
+	}, "group %s (new) on %s")
 }
 
-// A pattern is a subject with a *.
-type pattern struct {
-	kind, subject string
-	at            int
-}
-
-func lookUp(all []Guarantee) index {
-	x := index{exact: map[string]int{}}
-	for i := range all {
-		for _, subject := range all[i].Subjects {
-			x.exact[all[i].Kind+"\n"+subject] = i
-			if strings.Contains(subject, "*") {
-				x.patterns = append(x.patterns, pattern{all[i].Kind, subject, i})
+// compareAdded records the guarantees in which a client without a counterpart is weaker than all
+// earlier clients of its topic. The format of the subject takes the client and the topic.
+func (c *comparison) compareAdded(was, is *uses, paired []bool, between func(old, added int, t Pair) []delta, format string) {
+	for _, t := range c.topics {
+		for _, added := range is.ofTopic[t.After] {
+			if paired[added] {
+				continue
 			}
+			var common []delta
+			for i, old := range was.ofTopic[t.Before] {
+				deltas := slices.DeleteFunc(between(old, added, t), func(d delta) bool { return !d.weaker })
+				if i == 0 {
+					common = deltas
+				}
+				common = slices.DeleteFunc(common, func(d delta) bool {
+					return !slices.ContainsFunc(deltas, func(other delta) bool { return other.Kind == d.Kind })
+				})
+				if len(common) == 0 {
+					break
+				}
+			}
+			c.record(common, func() string { return fmt.Sprintf(format, is.items[added].name, c.topicLabel(t)) })
 		}
 	}
-	return x
 }
 
-// of is what is said of a subject: by its name, else by every pattern that it has.
-func (x *index) of(kind, subject string) []int {
-	if i, there := x.exact[kind+"\n"+subject]; there {
-		return []int{i}
-	}
-	var found []int
-	for _, p := range x.patterns {
-		if same, err := path.Match(p.subject, subject); p.kind == kind && same && err == nil {
-			found = append(found, p.at)
+// deltasOf lists the guarantees whose level differs. If a record may have a single replica on one
+// side, the loss of its rack or of its broker's power follows from that and is not listed.
+func deltasOf(before, after []Guarantee) []delta {
+	var out []delta
+	single := false
+	for i := range after {
+		is := &after[i]
+		k := slices.IndexFunc(before, func(g Guarantee) bool { return g.Kind == is.Kind })
+		if k < 0 || before[k].Level == is.Level || single && (is.Kind == RacksLost || is.Kind == OnDisk) {
+			continue
 		}
+		was := &before[k]
+		single = single || is.Kind == Copies && min(was.Level, is.Level) < 2
+		settings := slices.DeleteFunc(slices.Clone(is.Settings), func(s string) bool { return slices.Contains(was.Settings, s) })
+		if len(settings) == 0 {
+			settings = is.Settings
+		}
+		out = append(out, delta{is.Level < was.Level, Change{
+			Kind: is.Kind, Settings: settings,
+			Words: fmt.Sprintf("%s (%s); before: %s", is.Words, strings.Join(settings, ", "), was.Words),
+		}})
 	}
-	return found
+	return out
 }

@@ -52,7 +52,7 @@ func TestEverythingHoldsInAGoodSetup(t *testing.T) {
 // said of what did not change.
 func TestWhatAChangeCosts(t *testing.T) {
 	t.Parallel()
-	good := Of(parse(t, shop))
+	good := parse(t, shop)
 	for _, c := range []struct {
 		set, by string
 		kinds   []string
@@ -66,12 +66,14 @@ func TestWhatAChangeCosts(t *testing.T) {
 		{"cluster.racks=2", "racks=2", []string{RacksLost, RacksAway}, "may take acknowledged records with it"},
 		{"cluster.controllers=1", "controllers=1", []string{RacksAway}, "take the majority of controllers with it"},
 		{"cluster.features.eligible_leader_replicas=false", "eligible_leader_replicas=false", []string{OnDisk}, "come back without its newest records"},
+		{"topics.orders.config.retention.ms=60000", "retention.ms=60000", []string{RetentionTime}, "before: for 7 days"},
+		{"topics.orders.config.retention.bytes=1048576", "retention.bytes=1048576", []string{RetentionBytes}, "up to 1 MiB per partition"},
 		{"consumers.billing.commit=before_processing", "commit=before_processing", []string{NoneSkipped}, "are skipped"},
 		{"consumers.billing.delivery=at_most_once", "delivery=at_most_once", []string{NoneSkipped}, "are skipped"},
 		{"consumers.billing.config.auto.offset.reset=latest", "auto.offset.reset=latest", []string{FromPosition}, "skips what is there"},
 	} {
-		other := Of(parse(t, shop, c.set))
-		weaker := Weaker(good, other)
+		other := parse(t, shop, c.set)
+		weaker := compare(good, other).Weaker
 		var found []string
 		for _, w := range weaker {
 			found = append(found, w.Kind)
@@ -84,7 +86,7 @@ func TestWhatAChangeCosts(t *testing.T) {
 		} else if !strings.Contains(weaker[0].Words, c.words) {
 			t.Errorf("%s: %q, want %q in it", c.set, weaker[0].Words, c.words)
 		}
-		if back := Stronger(other, good); len(back) != len(weaker) {
+		if back := compare(other, good).Stronger; len(back) != len(weaker) {
 			t.Errorf("%s: taken back it makes %d guarantees stronger, and %d weaker before", c.set, len(back), len(weaker))
 		}
 	}
@@ -112,14 +114,28 @@ func TestAlikeSubjectsAreOne(t *testing.T) {
 	if want := []string{"app-* → events-*", "copier → events-*", "copier → audit"}; !slices.Equal(before[0].Subjects, want) {
 		t.Errorf("subjects %q, want %q", before[0].Subjects, want)
 	}
-	after := Of(parse(t, many, "topics.events-7.replication_factor=2"))
-	weaker := Weaker(before, after)
-	if len(weaker) != 2 || !slices.Equal(weaker[0].Subjects, []string{"app-* → events-7", "copier → events-7"}) {
-		t.Errorf("with another events-7: %+v", weaker)
+	after := parse(t, many, "topics.events-7.replication_factor=2")
+	weaker := compare(parse(t, many), after).Weaker
+	if len(weaker) != 2 || !slices.Equal(weaker[0].Subjects, []string{"app-7 → events-7", "copier → events-7"}) {
+		t.Fatalf("with another events-7: %+v", weaker)
 	}
-	if stronger := Stronger(after, before); len(stronger) != 2 || !slices.Equal(stronger[0].Subjects, weaker[0].Subjects) {
+	if stronger := compare(after, parse(t, many)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].Subjects, weaker[0].Subjects) {
 		t.Errorf("with events-7 as the others again: %+v", stronger)
 	}
+}
+
+func TestARenamedSeriesIsPairedByNumber(t *testing.T) {
+	t.Parallel()
+	renamed := strings.NewReplacer("events", "orders", "app-", "web-").Replace(many)
+	weaker := compare(parse(t, many), parse(t, renamed, "producers.web-7.config.acks=1")).Weaker
+	if want := []string{"web-7 (was app-7) → orders-7 (was events-7)"}; len(weaker) == 0 || !slices.Equal(weaker[0].Subjects, want) {
+		t.Errorf("got %+v, want the subjects %q", weaker, want)
+	}
+}
+
+func compare(before, after *scenarios.Spec) Diff {
+	was, is := NewSetup(before), NewSetup(after)
+	return Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnyLikeness))
 }
 
 // TestOfSeveralClusters: a topic of that name in another cluster is another subject.

@@ -45,7 +45,7 @@ func annotation(c *gate.Case, f *gate.Finding) (failed, unsure string) {
 		return "::error" + at, ""
 	case gate.Unclear, gate.Doubtful:
 		return "", "::warning" + at
-	case gate.Told, gate.Known:
+	case gate.Told, gate.Noted, gate.Known:
 	}
 	return "", ""
 }

@@ -10,7 +10,7 @@ import (
 // alerts finds those that a fault set off in the baseline and that it sets off no more. Where the rules alone have changed,
 // they were silenced. Where the cluster has, there may be nothing left to tell, unless an objective says so.
 func (c *Case) alerts(in *Input) {
-	if in.Before == nil {
+	if in.Before == nil || in.Scope == NoFigures {
 		return
 	}
 	now := result.ByName(in.Now.Set.Alerts)
@@ -23,6 +23,8 @@ func (c *Case) alerts(in *Input) {
 		switch i := slices.IndexFunc(now, func(a result.Alert) bool { return a.Rule == was.Rule }); {
 		case i < 0:
 			f.Weight, f.Words = Fails, "the alert "+was.Rule+" has no rule any more"
+		case now[i].Blind && in.Scope == PerTopic: // its series may be in another scenario now
+			f.Words = "the alert " + was.Rule + " has no series in this scenario"
 		case now[i].Blind:
 			f.Weight, f.Words = Fails, "the alert "+was.Rule+" is silenced: no series matches "+now[i].Unknown[0]
 		case now[i].Caught() > 0:

@@ -52,6 +52,16 @@ func compared() []string {
 	return titles
 }
 
+// comparedPerTopic returns patterns for the same rows of each topic.
+func comparedPerTopic() []string {
+	titles := make([]string, 0, len(mainFigures()))
+	for _, f := range mainFigures() {
+		f.metric += "{*topic=*}"
+		titles = append(titles, f.title())
+	}
+	return titles
+}
+
 func (f shown) title() string {
 	if f.column == "" {
 		return f.metric

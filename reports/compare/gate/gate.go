@@ -1,10 +1,12 @@
 // Package gate judges a change: a scenario and its settings as they are now against what a
 // baseline holds of them.
 //
-// Four things can make a change worse, in this order: a guarantee that settings and placement
-// gave and give no more, which is arithmetic and certain; an objective that fails and did not;
-// a figure that is worse in runs which share their random numbers, beyond the noise; and, where
-// that is asked for, a figure that another version of the program finds.
+// A change fails if it weakens a guarantee or cuts retention, if it removes or loosens an objective,
+// if an objective fails that held before, or if a figure is worse beyond the noise in runs that share
+// their random numbers. On request, figures that differ only by the version of kafkasim fail too.
+//
+// Match pairs the scenarios with the baseline and does the comparisons that need no simulation.
+// Judge adds the results of the runs.
 package gate
 
 import (
@@ -47,6 +49,7 @@ type Weight uint8
 // The weights, the lightest first.
 const (
 	Told     Weight = iota // good to know
+	Noted                  // a rename, an addition or a removal, which is always shown
 	Doubtful               // the files may mean something else than what was judged
 	Known                  // the baseline has it too
 	Unclear                // cannot be said yet

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -28,12 +29,13 @@ type Input struct {
 	Before    *Side
 	Unchanged bool
 	Recorded  map[string]string // the baseline's figures
-	// Lost and Won are sentences about guarantees that are there no more, and that are new.
-	Lost, Won []string
-	Alpha     float64 // level of the tests of this scenario
-	Figures   bool    // figures that only the program changed fail too
-	Reporting bool    // objectives alone fail nothing without a baseline
-	Broken    string  // a guarantee that the runs refute, in words
+	// Lost, Won, Notes and Scope are those of the scenario's Change.
+	Lost, Won, Notes []string
+	Scope            Scope
+	Alpha            float64 // level of the tests of this scenario
+	Figures          bool    // figures that only the program changed fail too
+	Reporting        bool    // objectives alone fail nothing without a baseline
+	Broken           string  // a guarantee that the runs refute, in words
 }
 
 // worsening is how much worse a figure may be, in percent.
@@ -50,7 +52,7 @@ func Judge(in *Input) (Case, error) {
 	c.objectives(in)
 	c.alerts(in)
 	switch {
-	case in.Before == nil:
+	case in.Before == nil, in.Scope == NoFigures:
 	case in.Unchanged:
 		c.program(in)
 	default:
@@ -75,6 +77,9 @@ func Guarantees(in *Input) Case {
 	}
 	for _, words := range in.Lost {
 		c.Findings = append(c.Findings, Finding{Weight: Fails, Words: words})
+	}
+	for _, words := range in.Notes {
+		c.Findings = append(c.Findings, Finding{Weight: Noted, Words: words})
 	}
 	for _, words := range in.Won {
 		c.Findings = append(c.Findings, Finding{Weight: Told, Words: "better: " + words})
@@ -158,13 +163,19 @@ func (c *Case) program(in *Input) {
 // figures holds both scenarios against each other run by run.
 func (c *Case) figures(in *Input) error {
 	metrics := compared()
-	if in.Before.Set.Years != nil && in.Now.Set.Years != nil {
+	if in.Scope == PerTopic {
+		metrics = comparedPerTopic()
+	} else if in.Before.Set.Years != nil && in.Now.Set.Years != nil {
 		c.years(in.Before.Set, in.Now.Set)
 		metrics = slices.DeleteFunc(metrics, toldByYears)
 	}
 	compared, err := compare.Compare(compare.Input{Set: in.Before.Set}, compare.Input{Set: in.Now.Set}, compare.Options{
 		Alpha: in.Alpha, Metrics: metrics, Gate: true, Percent: worsening,
 	})
+	if in.Scope == PerTopic && (errors.Is(err, compare.ErrNoMetric) || err == nil && len(compared.Rows) == 0) {
+		c.Findings = append(c.Findings, Finding{Weight: Noted, Words: "figures were not compared, because the baseline's totals cover other topics"})
+		return nil
+	}
 	if err != nil {
 		return fmt.Errorf("comparing %s with the baseline: %w", in.Now.Spec.Name, err)
 	}

@@ -1,0 +1,91 @@
+package guarantee
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// The kinds of changes to retention. Results do not list them as guarantees, because no level of
+// retention is safe or unsafe by itself.
+const (
+	RetentionTime  = "retention.time"
+	RetentionBytes = "retention.bytes"
+)
+
+// Retention describes how long and how much each topic retains. Topics with equal limits share an entry.
+func Retention(spec *scenarios.Spec) []Guarantee {
+	s := Setup{Spec: spec, clusters: make([]cluster, len(spec.Clusters))}
+	names, limits := make([]string, len(spec.Topics)), make([]string, len(spec.Topics))
+	for i := range spec.Topics {
+		t := &spec.Topics[i]
+		names[i], limits[i] = s.TopicName(i), "records are retained "+retentionTime(t)
+		if t.Config.RetentionBytes != scenarios.Unbounded {
+			limits[i] += ", " + retentionSize(t)
+		}
+	}
+	l := newList()
+	for i, name := range labelled(names, limits, series) {
+		l.add("topic "+name, Guarantee{Kind: RetentionTime, Words: limits[i]})
+	}
+	return l.all
+}
+
+func retentionTime(t *scenarios.Topic) string {
+	const day = 24 * time.Hour
+	switch d := t.Config.RetentionTime; {
+	case d == scenarios.Forever:
+		return "without a time limit"
+	case d >= day && d%day == 0:
+		return "for " + result.Counted(int(d/day), "day")
+	default:
+		return "for " + seconds(d)
+	}
+}
+
+func retentionSize(t *scenarios.Topic) string {
+	if t.Config.RetentionBytes == scenarios.Unbounded {
+		return "without a size limit"
+	}
+	return fmt.Sprintf("up to %s per partition in %s", result.Quantity(float64(t.Config.RetentionBytes), "bytes"), result.Counted(t.Partitions, "partition"))
+}
+
+// retentionChanges compares the retention limits of two topics. retention.bytes applies to each
+// partition, so a topic also retains less if it carries its load on fewer partitions.
+//
+// Source: the topic configs retention.ms and retention.bytes in Kafka's documentation.
+func retentionChanges(before, after *scenarios.Topic, keepsLoad bool) []delta {
+	var out []delta
+	add := func(kind string, weaker bool, setting string, describe func(*scenarios.Topic) string) {
+		out = append(out, delta{weaker, Change{
+			Kind: kind, Settings: []string{setting},
+			Words: fmt.Sprintf("records are retained %s (%s); before: %s", describe(after), setting, describe(before)),
+		}})
+	}
+	was, is := &before.Config, &after.Config
+	if was.RetentionTime != is.RetentionTime {
+		ms := is.RetentionTime.Milliseconds()
+		if is.RetentionTime == scenarios.Forever {
+			ms = -1
+		}
+		add(RetentionTime, is.RetentionTime < was.RetentionTime, fmt.Sprintf("retention.ms=%d", ms), retentionTime)
+	}
+	total := func(t *scenarios.Topic) float64 {
+		if t.Config.RetentionBytes == scenarios.Unbounded {
+			return math.Inf(1)
+		}
+		return float64(t.Config.RetentionBytes) * float64(t.Partitions)
+	}
+	weaker := is.RetentionBytes < was.RetentionBytes || keepsLoad && total(after) < total(before)
+	if weaker || is.RetentionBytes > was.RetentionBytes {
+		bytes := is.RetentionBytes
+		if bytes == scenarios.Unbounded {
+			bytes = -1
+		}
+		add(RetentionBytes, weaker, fmt.Sprintf("retention.bytes=%d", bytes), retentionSize)
+	}
+	return out
+}

@@ -1,0 +1,120 @@
+package gate
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+const shop = `scenario: shop
+duration: 1 min
+cluster: {brokers: 3, racks: 3, controllers: 3}
+topics:
+  - {name: orders, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2, retention.bytes: 1073741824}}
+  - {name: logs, partitions: 2, replication_factor: 3}
+  - {name: idle, partitions: 1, replication_factor: 3}
+producers:
+  - {name: pay, topic: orders, rate: 100/s, record_size: 1 KB, config: {acks: all}}
+  - {name: web, topic: orders, rate: 50/s, record_size: 1 KB, config: {acks: 1}}
+  - {name: agent, topic: logs, rate: 10/s, record_size: 1 KB, config: {acks: all, enable.idempotence: false}}
+consumers:
+  - {group: billing, topics: [orders], members: 2, processing: {time: 1 ms}}
+`
+
+func checkTexts(t *testing.T, before, after string) (failures, notes string) {
+	t.Helper()
+	f, n := check([]Current{{"shop.yaml", mustParse(t, before)}}, []Current{{"shop.yaml", mustParse(t, after)}})
+	return strings.Join(f, "\n"), strings.Join(n, "\n")
+}
+
+func TestChangesAreMatchedOrNamed(t *testing.T) {
+	t.Parallel()
+	const audit = "consumers:\n  - {group: audit, topics: [orders], members: 1, processing: {time: 2 ms}%s}\n"
+	for _, c := range []struct {
+		name          string
+		replace       []string
+		failure, note string
+	}{
+		{"swapped names", []string{"name: pay", "name: web", "name: web", "name: pay"}, "", "producers renamed: pay to web, web to pay"},
+		{"swapped acks", []string{"acks: all}", "acks: 1}", "acks: 1}", "acks: all}"}, "pay → orders: a record may have 1 replica", ""},
+		{"acks=1 without a guarantee to lose", []string{"acks: all, enable", "acks: 1, enable"}, "agent → logs: the leader acknowledges", ""},
+		{"a move to a weaker topic", []string{"pay, topic: orders", "till, topic: logs"}, "till (was pay) → logs (was orders): a record may have 1 replica", "renamed: pay to till"},
+		{"a topic without producers", []string{"1, replication_factor: 3", "1, replication_factor: 1"}, "topic idle: while a broker is down", ""},
+		{"fewer partitions under a size limit", []string{"partitions: 6", "partitions: 3"}, "up to 1 GiB per partition in 3 partitions", ""},
+		{"longer retention", []string{"retention.bytes: 1073741824", "retention.ms: -1"}, "", ""},
+		{"a removed topic", []string{"  - {name: idle", "# "}, "", "topic removed: idle"},
+		{"an unrelated topic in its place", []string{"idle, partitions: 1, replication_factor: 3", "tmp, partitions: 4, replication_factor: 1"}, "", "topic added: tmp"},
+		{"a merge into a weaker producer", []string{"  - {name: pay", "# ", "50/s", "150/s"}, "web (was pay) → orders", "producer merged: pay into web"},
+		{"a new group", []string{"consumers:\n", fmt.Sprintf(audit, "")}, "", "group added: audit"},
+		{"a new group that skips", []string{"consumers:\n", fmt.Sprintf(audit, ", delivery: at_most_once")}, "group audit (new) on orders", ""},
+		{
+			"a group replaced by two",
+			[]string{"  - {group: billing,", "  - {group: billing-us, topics: [orders], members: 2, processing: {time: 1 ms}}\n  - {group: billing-eu,"},
+			"", "group split: billing into billing-us + billing-eu",
+		},
+	} {
+		failures, notes := checkTexts(t, shop, strings.NewReplacer(c.replace...).Replace(shop))
+		if (failures == "") != (c.failure == "") || !strings.Contains(failures, c.failure) || !strings.Contains(notes, c.note) {
+			t.Errorf("%s: failures %q and notes %q, want %q and %q", c.name, failures, notes, c.failure, c.note)
+		}
+	}
+}
+
+func TestWhichObjectivesAreLooser(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		strict, other string
+		equivalent    bool
+	}{
+		{"records.lost.acked == 0", "records.lost.acked <= 0", true},
+		{"records.lost.acked == 0", "max(records.lost.acked) < 1", true},
+		{"records.lost.acked == 0", "records.lost.acked < 1", false},
+		{"records.lost.acked == 0", "records.lost.acked >= 0", false},
+		{"records.lost.acked == 0", "median(records.lost.acked) == 0", false},
+		{"records.lost.acked == 0", "records.lost.acked{topic=orders} == 0", false},
+		{"produce.availability >= 99.9 %", "produce.availability >= 0.999", true},
+		{"produce.availability >= 99.9 %", "produce.availability >= 99 %", false},
+		{"durability.acked >= 0.999999999999", "durability.acked >= 0.99999999999", false},
+		{"max(lag.time) < 5 s", "max(lag.time) <= 5 s", false},
+		{"max(lag.time) < 5 s", "max(lag.time{group=billing}) < 5 s", true}, // the only group
+		{"max(lag.time) < 5 s", "mean(lag.time) < 5 s", false},
+		{"max(lag.time) < 30 s", "p99(lag.time{group=billing}) < 1 min", false},
+		{"p99(produce.latency) < 1 s", "p95(produce.latency) < 1 s", false},
+		{"p50(produce.latency) < 1 s", "median(produce.latency) < 1000 ms", true},
+		{"P(produce.stall > 10 s) <= 1 %", "P(produce.stall > 10 s) <= 2 %", false},
+		{"P(produce.stall > 10 s) <= 1 %", "P(produce.stall > 20 s) <= 1 %", false},
+		{"P(produce.stall < 10 s) >= 99 %", "P(produce.stall < 20 s) >= 99 %", false},
+		{"alert(Lag) < 5 min", "alert(Lag) < 10 min", false},
+		{"alert(Lag{consumergroup=billing}) < 5 min", "alert(Lag) < 5 min", false},
+		{"alert(Lag) == none", "alert(Lag{consumergroup=billing}) == none", false},
+	} {
+		strict, other := shop+"objectives:\n  - "+c.strict+"\n", shop+"objectives:\n  - "+c.other+"\n"
+		if failures, _ := checkTexts(t, other, strict); failures != "" {
+			t.Errorf("%s does not replace %s: %s", c.strict, c.other, failures)
+		}
+		want := "objective loosened: " + c.other + "; before: " + c.strict
+		if c.equivalent {
+			want = ""
+		}
+		if failures, _ := checkTexts(t, strict, other); failures != want {
+			t.Errorf("%s in place of %s: %q, want %q", c.other, c.strict, failures, want)
+		}
+	}
+}
+
+// The aligned baseline of a scenario that was only renamed is that scenario, so their runs are identical.
+func TestAlignUndoesRenames(t *testing.T) {
+	t.Parallel()
+	text := shop + "objectives:\n  - max(lag.time{group=billing}) < 5 s\n"
+	before := mustParse(t, text)
+	now := mustParse(t, strings.NewReplacer("orders", "sales", "pay", "web", "web", "pay", "billing", "ledger").Replace(text))
+	changes, _ := Match([]Stored{{&Entry{Name: "shop"}, before}}, []Current{{Spec: now}})
+	aligned, renamed := changes[0].Align(before, now)
+	if !renamed || !aligned.SameButAlerts(now) || !reflect.DeepEqual(aligned.Objectives, now.Objectives) {
+		t.Errorf("renamed: %t, aligned: %+v", renamed, aligned)
+	}
+	if !reflect.DeepEqual(before, mustParse(t, text)) {
+		t.Error("Align modified the baseline's scenario")
+	}
+}
