@@ -80,7 +80,8 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	rules, _ := alerts.Read([]scenarios.RuleFile{{Text: `groups: [{name: g, rules: [
   {alert: Loud, expr: sum(kafka_consumergroup_lag) > 1, for: 1m},
   {alert: ByBroker, expr: kafka_server_replicamanager_underreplicatedpartitions > 0},
-  {alert: ByPartition, expr: kafka_cluster_partition_underreplicated > 0}]}]`}})
+  {alert: ByPartition, expr: kafka_cluster_partition_underreplicated > 0},
+  {alert: Clock, expr: vector(time() % 86400) > 1200}]}]`}})
 	if q, err = d.Judge(t.Context(), rules); err != nil {
 		t.Fatal(err)
 	}
@@ -88,6 +89,9 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	if !q.Rules[0].Always || dead.Noticed || q.Rules[1].False == 0 || len(q.Same) != 1 || !slices.Equal(q.Same[0], []string{"ByBroker", "ByPartition"}) ||
 		math.IsNaN(float64(q.Failures[0].First.After.P50)) {
 		t.Errorf("a rule that always fires tells of nothing, and two on the ISR say the same and fire at restarts; got %+v", q)
+	}
+	if q.Tells(3) {
+		t.Errorf("a rule that fires 20 min into any run is credited with a failure; got %+v", q.Failures)
 	}
 
 	promtool, err := exec.LookPath("promtool")
