@@ -29,17 +29,17 @@ type trial struct {
 }
 
 // runTrial simulates a scenario once. It reads the files that the scenario names from testdata.
-func runTrial(t testing.TB, text, model string, rules *Rules, stock *models.Stock) (x trial) {
-	t.Helper()
+func runTrial(tb testing.TB, text, model string, rules *Rules, stock *models.Stock) (x trial) {
+	tb.Helper()
 	spec, problems := scenarios.ParseFiles("trial", []byte(text), []scenarios.Override{{Path: "replications", Value: "1"}},
 		func(name string) ([]byte, error) { return os.ReadFile(filepath.Join("testdata", name)) })
 	if rules == nil && len(problems) == 0 {
 		rules, problems = Read(spec.Alerts)
 	}
 	if len(problems) > 0 {
-		t.Fatal(problems, "\n", text)
+		tb.Fatal(problems, "\n", text)
 	}
-	set, err := models.Simulate(t.Context(), spec, models.Options{
+	set, err := models.Simulate(tb.Context(), spec, models.Options{
 		Plane: model, Workers: 1, Stock: stock, Incidents: 1,
 		Alerts: func(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
 			x.run = run
@@ -47,7 +47,7 @@ func runTrial(t testing.TB, text, model string, rules *Rules, stock *models.Stoc
 		},
 	})
 	if err != nil {
-		t.Fatal(err, "\n", text)
+		tb.Fatal(err, "\n", text)
 	}
 	x.spec, x.set = spec, set
 	return x
