@@ -185,7 +185,7 @@ func readCandidates(texts []text) (candidates []candidate, broken []gate.Case, s
 func (s *session) judgeAll(ctx context.Context, candidates []candidate, o *checkOptions, report *gate.Report) ([]gate.Entry, error) {
 	changed := 0
 	for i := range candidates {
-		if b := &candidates[i]; b.before != nil && b.before.SHA256 != b.spec.SHA256 {
+		if b := &candidates[i]; b.before != nil && !gate.IsUnchanged(b.before, b.spec) {
 			changed++
 		}
 	}

@@ -31,7 +31,7 @@ func (e *examiner) standardFaults(ctx context.Context, b *candidate, in *gate.In
 		}
 		e.left = len(cases) - i + len(cases)*e.after
 		judged := gate.Input{Source: in.Source, Now: gate.Side{Spec: c.Spec}, Alpha: e.alpha / float64(len(cases)), Reporting: true, Scope: in.Scope}
-		judged.Unchanged = own.before != nil && own.before.SHA256 == c.Spec.SHA256
+		judged.Unchanged = own.before != nil && gate.IsUnchanged(own.before, c.Spec)
 		err := e.runs(ctx, &own, &judged)
 		var one gate.Case
 		switch {

@@ -42,7 +42,7 @@ func (e *examiner) examine(ctx context.Context, b *candidate) ([]gate.Case, gate
 	in := gate.Input{Source: b.text.name, Now: gate.Side{Spec: b.spec}, Alpha: e.alpha, Figures: e.o.figures}
 	if b.before != nil {
 		in.Lost, in.Won, in.Notes, in.Scope = b.change.Lost, b.change.Won, b.change.Notes, b.change.Scope
-		in.Unchanged, in.Recorded = b.before.SHA256 == b.spec.SHA256, b.change.Entry.Figures
+		in.Unchanged, in.Recorded = gate.IsUnchanged(b.before, b.spec), b.change.Entry.Figures
 	}
 	if e.o.guarantees {
 		return []gate.Case{gate.Guarantees(&in)}, gate.Entry{}, nil

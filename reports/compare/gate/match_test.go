@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 const shop = `scenario: shop
@@ -100,6 +102,19 @@ func TestWhichObjectivesAreLooser(t *testing.T) {
 		if failures, _ := checkTexts(t, strict, other); failures != want {
 			t.Errorf("%s in place of %s: %q, want %q", c.other, c.strict, failures, want)
 		}
+	}
+}
+
+func TestRenamedPodsAreAChangeForAlertRules(t *testing.T) {
+	t.Parallel()
+	spec := func(cluster string, ruleFiles int) *scenarios.Spec {
+		return &scenarios.Spec{Clusters: []scenarios.Cluster{{Strimzi: &scenarios.StrimziNames{Cluster: cluster}}}, Alerts: make([]scenarios.RuleFile, ruleFiles)}
+	}
+	if IsUnchanged(spec("prod", 1), spec("main", 1)) {
+		t.Error("renamed pods count as unchanged although there are alert rules")
+	}
+	if !IsUnchanged(spec("prod", 1), spec("prod", 1)) || !IsUnchanged(spec("prod", 0), spec("main", 0)) {
+		t.Error("a scenario with the same results counts as changed")
 	}
 }
 
