@@ -70,15 +70,7 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		}
 	}
 	changes, deleted := gate.Match(stored, current)
-	succeeded := map[string]bool{}
-	for i, c := range changes {
-		if c != nil {
-			candidates[i].change, candidates[i].before = c, c.Spec
-			for _, name := range c.Origins {
-				succeeded[name] = true
-			}
-		}
-	}
+	succeeded := assignChanges(candidates, changes)
 	for i := range baseline.Scenarios {
 		name := baseline.Scenarios[i].Name
 		d.add(name, states[name], succeeded[name])
@@ -89,6 +81,21 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		}
 	}
 	return d, nil
+}
+
+// assignChanges stores each change in its candidate, and returns the names of the baseline's scenarios
+// that have a successor.
+func assignChanges(candidates []candidate, changes []*gate.Change) map[string]bool {
+	succeeded := map[string]bool{}
+	for i, c := range changes {
+		if c != nil {
+			candidates[i].change, candidates[i].before = c, c.Spec
+			for _, name := range c.Origins {
+				succeeded[name] = true
+			}
+		}
+	}
+	return succeeded
 }
 
 func (d *departures) add(name string, state fileState, hasSuccessor bool) {
