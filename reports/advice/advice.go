@@ -16,12 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// A Trouble is a figure of one run that should be smaller.
-type Trouble struct {
-	Metric string // without labels
-	Run    int    // from 0: the one in which it was worst
-}
-
 // A Lab can run replications of a scenario again, one at a time.
 type Lab struct {
 	// Look tells what happened in a replication, from 0; nil where no incident shows it.
@@ -46,8 +40,6 @@ const (
 	// It is never more than the result has.
 	minConfirmations = result.EnoughToRank
 	maxConfirmations = 40
-	// mostRepeated is the factor by which the budget grows when further runs of the flow model are cheap.
-	mostRepeated = 4
 )
 
 // A search looks for changes to one scenario. Its costs are counted in runs of the unchanged scenario.
@@ -60,17 +52,18 @@ type search struct {
 	spent    float64
 }
 
-// find returns up to maxFixes confirmed changes. Each includes the flags of the steps before it. If they add
-// no machines and leave some of the problem, the best change that adds machines may follow as an alternative.
+// find returns up to maxFixes confirmed changes that reduce the target metric. Each includes the flags of
+// the steps before it. If they add no machines and leave some of the problem, the best change that adds
+// machines may follow as an alternative.
 //
 // The first change is always confirmed. Further work starts only while the search has cost less than
 // tries runs and one confirmation.
-func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, trouble Trouble, diagnosed []result.Cure, tries float64) ([]result.Cure, error) {
-	s := &search{Lab: l, original: spec, set: set, tries: tries, runs: runsToConfirm(set, trouble.Metric, tries)}
+func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, target string, diagnosed []result.Cure, tries float64) ([]result.Cure, error) {
+	s := &search{Lab: l, original: spec, set: set, tries: tries, runs: runsToConfirm(set, target, tries)}
 	unchanged := &sample{search: s, spec: spec}
-	first := s.screen(ctx, unchanged, trouble.Metric, diagnosed)
+	first := s.screen(ctx, unchanged, target, diagnosed)
 	var cures []result.Cure
-	previous, metric, candidates := unchanged, trouble.Metric, first
+	previous, metric, candidates := unchanged, target, first
 	for len(cures) < maxFixes {
 		best := s.confirmBest(ctx, previous, metric, candidates)
 		if best == nil {
@@ -95,8 +88,8 @@ func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, t
 	}
 	if n := len(cures); n > 0 && n < maxFixes && metric != "" && !cures[n-1].Machines && s.hasBudget() {
 		first = slices.DeleteFunc(first, func(c *candidate) bool { return !c.addsMachines || c.isTried })
-		if best := s.confirmBest(ctx, unchanged, trouble.Metric, first); best != nil {
-			cures = append(cures, best.cure(unchanged, trouble.Metric, 1))
+		if best := s.confirmBest(ctx, unchanged, target, first); best != nil {
+			cures = append(cures, best.cure(unchanged, target, 1))
 		}
 	}
 	if ctx.Err() != nil {

@@ -10,13 +10,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// What is done when a run is over takes at most about as long as the run did. The replication in which the
-// trouble was worst is simulated once more to see how it came about, and then with changes that could
-// help. Of short runs there may be as many as have so many records together, which is a moment.
+// quicklyDone is the number of records that can be simulated in a moment. The search for fixes has a budget of
+// about as many runs as the result has, or of this many records if that is more.
 const quicklyDone = 200_000
 
 // lookTakes is how long it takes at most to see how a trouble came about, in runs of which nothing is written down.
 const lookTakes = 1.5
+
+// mostRepeated is the factor by which the budget grows when further runs of the flow model are cheap.
+const mostRepeated = 4
 
 // quicklyLived is how long a day without incidents may be to be lived through once more in less time than went into
 // its quiet minutes.
@@ -35,7 +37,7 @@ func (l *Lab) Explain(ctx context.Context, spec *scenarios.Spec, set *result.Set
 		tries = min(tries, together)
 	case len(set.Incidents) == 0: // most of the time went into what clients meet while nothing is broken
 		tries *= float64(min(mostRepeated, int(quicklyLived/spec.Duration)))
-	case set.Replications == 1: // what it would have without a change has to be counted first, which takes as long
+	case set.Replications == 1: // testing even one change would double the time
 		tries = 0
 	}
 	for _, metric := range explain.Troubles(set) {
@@ -55,7 +57,7 @@ func (l *Lab) Explain(ctx context.Context, spec *scenarios.Spec, set *result.Set
 			cause.Cures = nil
 			return nil
 		}
-		cause.Cures, err = l.find(ctx, spec, set, Trouble{metric, run}, cause.Cures, tries)
+		cause.Cures, err = l.find(ctx, spec, set, metric, cause.Cures, tries)
 		return err
 	}
 	return nil

@@ -92,6 +92,7 @@ func (p *Proposal) Cure() result.Cure {
 	}
 	if topics := replicatedTopics(cure.Set); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.noun == producerNoun {
 		headline += ", with more replicas for " + result.Named(topicNoun, topics)
+		cure.Price += "; each added replica takes the topic's disk space and inbound traffic once more"
 	}
 	cure.Setting = headline + explanation
 	return cure
