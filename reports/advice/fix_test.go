@@ -168,3 +168,21 @@ consumers:
 		})
 	}
 }
+
+// The only replica never returns, so a larger buffer would merely hold the records until the run ends.
+func TestHoldingRecordsUntilTheEndIsNoFix(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	cures, _ := fixesOf(t, `scenario: held
+duration: 20 s
+drain: 10 s
+runs: 2
+cluster: {brokers: 2, controllers: 1}
+topics: [{name: a, partitions: 1, replication_factor: 1}]
+producers: [{name: web, topic: a, rate: 20/s, record_size: 1 KiB, config: {buffer.memory: 250000, max.block.ms: 10}}]
+faults: [{at: 2 s, kind: broker_crash, target: leader of a-0}]
+`, "batch")
+	if first := cures[0].Set[0]; first != "topics.a.replication_factor=2" {
+		t.Errorf("the first fix is %s, want a second replica", first)
+	}
+}

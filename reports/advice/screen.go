@@ -27,8 +27,6 @@ type candidate struct {
 // machines, and within each class the most effective.
 func (s *search) screen(ctx context.Context, previous *sample, metric string, diagnosed []result.Cure) []*candidate {
 	position := previous.worst(metric)
-	before, mostLost := previous.value(metric, position), slices.Max(previous.lost())
-	mostAcked := slices.Max(previous.values(lostAcked))
 	var passed []*candidate
 	start := s.spent
 	for some := range slices.Chunk(s.candidates(previous, metric, diagnosed), together) {
@@ -47,7 +45,7 @@ func (s *search) screen(ctx context.Context, previous *sample, metric string, di
 			}
 			c.position, c.cost = position, max(1, recordsHandled(c.screened, 0)/max(1, recordsHandled(s.set, s.runs[position])))
 			s.spent += c.cost
-			if valueIn(c.screened, metric, 0) <= (1-worthAdvice)*before && lostIn(c.screened) <= mostLost && valueIn(c.screened, lostAcked, 0) <= mostAcked {
+			if c.passesScreening(previous, metric) {
 				passed = append(passed, c)
 			}
 		}
@@ -62,6 +60,22 @@ func (s *search) screen(ctx context.Context, previous *sample, metric string, di
 		)
 	})
 	return passed
+}
+
+// passesScreening reports whether a candidate reduced a metric by enough in its screening run, and lost no
+// more records than the worst run without it.
+func (c *candidate) passesScreening(previous *sample, metric string) bool {
+	increase := func(name string) float64 { return valueIn(c.screened, name, 0) - previous.value(name, c.position) }
+	gain := -increase(metric)
+	if gain < worthAdvice*previous.value(metric, c.position) {
+		return false
+	}
+	// A larger buffer or a longer timeout saves no records if the producer still holds them when the run ends.
+	isDroppedByProducer := metric == "records.lost.buffer" || metric == "records.lost.expired"
+	if isDroppedByProducer && increase("records.in_flight_at_end") > gain/2 && increase("records.acked") < gain/2 {
+		return false
+	}
+	return lostIn(c.screened) <= slices.Max(previous.lost()) && valueIn(c.screened, lostAcked, 0) <= slices.Max(previous.values(lostAcked))
 }
 
 // compareBools puts false before true.

@@ -56,8 +56,11 @@ func entryOf[T any](flag, list string, index map[string]*T) (entry *T, key strin
 	return nil, ""
 }
 
-// isForUnaffectedProducer reports whether a cure changes a producer that does not have the problem.
-func (e *extender) isForUnaffectedProducer(cure result.Cure) bool {
+// isForUnaffected reports whether a cure changes a producer or a topic that does not have the problem.
+func (e *extender) isForUnaffected(cure result.Cure) bool {
+	if topic, _ := entryOf(cure.Set[0], "topics", e.topics); topic != nil {
+		return len(e.affected.Topics) > 0 && !slices.Contains(e.affected.Topics, topic.Name)
+	}
 	p, _ := entryOf(cure.Set[0], "producers", e.producers)
 	return p != nil && len(e.affected.Producers) > 0 && !slices.Contains(e.affected.Producers, p.Name)
 }

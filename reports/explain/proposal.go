@@ -53,7 +53,7 @@ func Proposals(spec *scenarios.Spec, metric string, diagnosed []result.Cure, aff
 		worst = e.groups[affected.Groups[0]]
 	}
 	for _, cure := range AsCures(Usual(spec, metric, worst)) {
-		if len(cure.Set) == 0 || covered[PathOf(cure.Set[0])] || e.isForUnaffectedProducer(cure) {
+		if len(cure.Set) == 0 || covered[PathOf(cure.Set[0])] || e.isForUnaffected(cure) {
 			continue
 		}
 		p := e.extend(cure)

@@ -63,6 +63,7 @@ func remedies() []remedy {
 		{[]string{Stall, lost, latency}, shorterRequestTimeout},
 		{[]string{Stall, Lag, lost, latency}, shorterSession},
 		{[]string{Lag}, shorterMemberSession},
+		{[]string{Stall, "records.lost.buffer", "records.lost.expired"}, secondReplica},
 	}
 }
 
@@ -208,6 +209,21 @@ func moreControllers(s *scene) []Cure {
 		Setting: "three controllers on machines of their own: two are a majority when one is down",
 		Price:   "those machines", Set: s.inCluster("controllers", wholeReplication),
 	}}
+}
+
+// secondReplica gives the partitions of an unreplicated topic a follower that can take over.
+func secondReplica(s *scene) []Cure {
+	t := teller{Story: &story.Story{Spec: s.spec}}
+	var all []Cure
+	for i := range s.spec.Topics {
+		if topic := &s.spec.Topics[i]; topic.ReplicationFactor == 1 {
+			all = append(all, Cure{
+				Setting: "a replication_factor of 2 for topic " + topic.Name + ": a follower takes over when the leader fails",
+				Price:   "twice the disk space, and the replication traffic", Set: t.replicas(topic, 2),
+			})
+		}
+	}
+	return all
 }
 
 // copiesOfOffsets keep a group's coordinator when a broker dies.
