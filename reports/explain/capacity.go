@@ -6,10 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/sim"
 )
 
 // Classes of lag in which a group cannot process its records as fast as they arrive.
@@ -23,61 +22,19 @@ const (
 	classHot           = "hot partition"
 )
 
-// A feed is one producer's traffic into one topic, directly or through groups that forward it.
-type feed struct {
-	producer   *scenarios.Producer // nil if the rate was taken from the result
-	topic      int
-	recordSize float64 // bytes after compression
-	records    func(from, to time.Duration) float64
-}
-
-// feedsOf returns the feeds of a topic whose rates the scenario states.
-func feedsOf(spec *scenarios.Spec, topic int) (feeds []feed) {
-	var follow func(f feed, depth int)
-	follow = func(f feed, depth int) {
-		if f.topic == topic {
-			feeds = append(feeds, f)
-		}
-		for i := range spec.Groups {
-			if g := &spec.Groups[i]; g.Forward != nil && depth < len(spec.Groups) && slices.Contains(g.Topics, f.topic) {
-				forwarded := f
-				forwarded.topic = *g.Forward
-				follow(forwarded, depth+1)
-			}
-		}
-	}
-	for i := range spec.Producers {
-		p := &spec.Producers[i]
-		if p.Arrivals == scenarios.AfterAck || p.Rate.Shape == 0 {
-			continue
-		}
-		var curve *workload.Curve // built on first use, because most producers feed other topics
-		records := func(from, to time.Duration) float64 {
-			if curve == nil {
-				curve = workload.NewCurve(p.Rate, spec.Duration)
-			}
-			until := func(at time.Duration) float64 { return curve.Integral(sim.Time(min(at, spec.Duration))) }
-			return (until(to) - until(from)) / float64(len(p.Writes()))
-		}
-		for _, t := range p.Writes() {
-			follow(feed{p, t, float64(p.RecordSize.Mean) * p.Config.CompressionRatio, records}, 0)
-		}
-	}
-	return feeds
-}
-
 // A demand is the traffic that a group has to process.
 type demand struct {
 	spec       *scenarios.Spec
 	group      *scenarios.Group
 	partitions int
-	feeds      []feed
+	feeds      []guarantee.Feed
+	earliest   time.Duration // an overload that ended before it cannot account for the lag
 }
 
 func demandOf(spec *scenarios.Spec, g *scenarios.Group) *demand {
 	d := &demand{spec: spec, group: g, partitions: tasksOf(spec, g)}
 	for _, topic := range g.Topics {
-		d.feeds = append(d.feeds, feedsOf(spec, topic)...)
+		d.feeds = append(d.feeds, guarantee.Feeds(spec, topic)...)
 	}
 	return d
 }
@@ -104,10 +61,10 @@ func (d *demand) overloadOf(capacity float64, until time.Duration, weight func(f
 		}
 		end := min(at+step, d.spec.Duration)
 		for i := range d.feeds {
-			backlog += weight(i) * d.feeds[i].records(at, end)
+			backlog += weight(i) * d.feeds[i].Records(at, end)
 		}
 		backlog = max(0, backlog-capacity*(end-at).Seconds())
-		if lag := fromSeconds(backlog / capacity); lag > worst.lag {
+		if lag := fromSeconds(backlog / capacity); lag > worst.lag && end >= d.earliest {
 			worst = overload{since, end, capacity + backlog/(end-since).Seconds(), capacity, lag}
 		}
 	}
@@ -117,7 +74,7 @@ func (d *demand) overloadOf(capacity float64, until time.Duration, weight func(f
 // rate is the group's mean arrival rate between two times, in records/s.
 func (d *demand) rate(from, to time.Duration) (sum float64) {
 	for i := range d.feeds {
-		sum += d.feeds[i].records(from, to)
+		sum += d.feeds[i].Records(from, to)
 	}
 	return sum / max(to-from, time.Millisecond).Seconds()
 }
@@ -127,42 +84,46 @@ type hotSpot struct {
 	topic, number int
 	shares        []float64 // of each feed that goes to it
 	producer      *scenarios.Producer
+	records       float64
 	ofTopic       float64 // its share of the topic's records
 }
 
 // hottest returns the busiest partition of the topics with keyed records, or nil if there are none.
 func (d *demand) hottest() (hot *hotSpot) {
-	var keyed workload.Shares
-	most := 0.0
 	for _, topic := range d.group.Topics {
-		n := d.spec.Topics[topic].Partitions
-		shareOf := func(f *feed, partition int) float64 {
-			switch {
-			case f.topic != topic:
-				return 0
-			case f.producer == nil || f.producer.Keys.Count == 0:
-				return 1 / float64(n)
-			}
-			return keyed.Of(f.producer.Keys, n)[partition]
+		if h := d.hottestIn(topic); h != nil && (hot == nil || h.records > hot.records) {
+			hot = h
 		}
-		loads, total := make([]float64, n), 0.0
-		var producer *scenarios.Producer
-		for i := range d.feeds {
-			if f := &d.feeds[i]; f.topic == topic {
-				records := f.records(0, d.spec.Duration)
-				for p := range loads {
-					loads[p] += records * shareOf(f, p)
-				}
-				if total += records; f.producer != nil && f.producer.Keys.Count > 0 {
-					producer = f.producer
-				}
-			}
+	}
+	return hot
+}
+
+// hottestIn returns the busiest partition of a topic, or nil if none of its records have keys.
+func (d *demand) hottestIn(topic int) *hotSpot {
+	hot := &hotSpot{topic: topic, shares: make([]float64, len(d.feeds))}
+	loads, shares, total := make([]float64, d.spec.Topics[topic].Partitions), make([][]float64, len(d.feeds)), 0.0
+	for i := range d.feeds {
+		f := &d.feeds[i]
+		if f.Topic != topic {
+			continue
 		}
-		if load := slices.Max(loads); producer != nil && load > most {
-			most, hot = load, &hotSpot{topic: topic, number: slices.Index(loads, load), producer: producer, ofTopic: load / total}
-			for i := range d.feeds {
-				hot.shares = append(hot.shares, shareOf(&d.feeds[i], hot.number))
-			}
+		records := f.Records(0, d.spec.Duration)
+		shares[i], total = f.PartitionShares(len(loads)), total+records
+		for p := range loads {
+			loads[p] += records * shares[i][p]
+		}
+		if f.IsKeyed() {
+			hot.producer = f.Producer
+		}
+	}
+	if hot.producer == nil || total == 0 {
+		return nil
+	}
+	hot.records = slices.Max(loads)
+	hot.number, hot.ofTopic = slices.Index(loads, hot.records), hot.records/total
+	for i := range shares {
+		if shares[i] != nil {
+			hot.shares[i] = shares[i][hot.number]
 		}
 	}
 	return hot
@@ -223,7 +184,7 @@ func (d *demand) limit(consumers int) (class, words string) {
 	case consumers >= g.MostMembers():
 		return classAtMaximum, fmt.Sprintf("the autoscaler of %s was at its maximum of %s", g.Name, g.Size(g.Autoscaler.Max))
 	}
-	return classScaledLate, fmt.Sprintf("the autoscaler of %s did not go beyond %s", g.Name, g.Size(g.PodsFor(consumers)))
+	return classScaledLate, fmt.Sprintf("%s had %s, and its autoscaler added others too late or not at all", g.Name, g.Size(g.PodsFor(consumers)))
 }
 
 func (d *demand) period(o overload) string {

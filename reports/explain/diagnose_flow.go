@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/story"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -188,12 +188,12 @@ func (e *evidence) rejected(metric string) *Telling {
 	if p == nil {
 		return nil
 	}
-	topic, sizes, label := &e.spec.Topics[p.Topic], workload.NewSizes(p.RecordSize), "{producer="+p.Name+"}"
+	topic, label := &e.spec.Topics[p.Topic], "{producer="+p.Name+"}"
 	setting, limit := "max.request.size", p.Config.MaxRequestSize
 	if float64(topic.Config.MaxMessageBytes) < float64(limit)*p.Config.CompressionRatio {
 		setting, limit = "max.message.bytes of topic "+topic.Name, topic.Config.MaxMessageBytes
 	}
-	if 2*sizes.Above(limit)*e.value("records.generated"+label) < e.value(metric+label) {
+	if 2*guarantee.OversizeShare(p, limit)*e.value("records.generated"+label) < e.value(metric+label) {
 		return nil
 	}
 	return &Telling{

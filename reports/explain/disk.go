@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/reports/result/story"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -128,8 +129,8 @@ func diskUsageOf(spec *scenarios.Spec, cluster int) *diskUsage {
 			continue
 		}
 		x := topicUsage{Topic: topic, replicas: float64(share(topic.Partitions*topic.ReplicationFactor, len(u.cluster.Brokers)))}
-		for _, f := range feedsOf(spec, i) {
-			x.rate += f.records(0, spec.Duration) * f.recordSize / spec.Duration.Seconds() / float64(topic.Partitions)
+		for _, f := range guarantee.Feeds(spec, i) {
+			x.rate += f.Records(0, spec.Duration) * f.RecordSize / spec.Duration.Seconds() / float64(topic.Partitions)
 		}
 		horizon := 100 * scenarios.Year
 		if topic.Config.RetentionTime == scenarios.Forever && topic.Config.RetentionBytes == scenarios.Unbounded {
@@ -191,7 +192,7 @@ func (u *diskUsage) smallerLogs() []Cure {
 		if keep <= 0 {
 			return nil
 		}
-		if x.Config.RetentionBytes == scenarios.Unbounded || keep < int64(x.Config.RetentionBytes) {
+		if x.Config.RetentionBytes == scenarios.Unbounded || keep < x.Config.RetentionBytes {
 			set = append(set, topicSetting(x.Topic, "retention.bytes", keep))
 		}
 		if segment < float64(x.Config.SegmentBytes) {

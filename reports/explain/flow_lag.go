@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -54,6 +55,7 @@ func (e *evidence) flowLag() *Telling {
 			}
 		}
 	}
+	p.earliest = p.since - 2*e.set.Grid.Step
 	if g.Autoscaler == nil {
 		p.most = g.Members
 	}
@@ -68,8 +70,8 @@ func (e *evidence) demandOf(g *scenarios.Group) *demand {
 	d := demandOf(e.spec, g)
 	for _, topic := range g.Topics {
 		part := e.value(e.ofTopic("records.generated", &e.spec.Topics[topic])) / e.value("records.generated")
-		if part > 0 && !slices.ContainsFunc(d.feeds, func(f feed) bool { return f.topic == topic }) {
-			d.feeds = append(d.feeds, feed{topic: topic, records: func(from, to time.Duration) float64 {
+		if part > 0 && !slices.ContainsFunc(d.feeds, func(f guarantee.Feed) bool { return f.Topic == topic }) {
+			d.feeds = append(d.feeds, guarantee.Feed{Topic: topic, Records: func(from, to time.Duration) float64 {
 				return part * generatedAt(e.set, to) * (to - from).Seconds()
 			}})
 		}
@@ -266,7 +268,10 @@ func (p *lagPeak) scaling() *Telling {
 			g.Name, g.Size(g.PodsFor(p.most)), many(p.partitions, "partition"), result.Percent(tolerance)))
 	case p.before < min(p.most, p.partitions) && p.wasShort():
 		why := fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler added others too late", g.Name, size, since)
-		if class, limit := p.bottleneck(p.most, p.at, 0); class == classAtMaximum {
+		switch class, limit := p.bottleneck(p.most, p.at, p.lag/5); class { // the group may have been too small in the end, too
+		case classHot: // which no number of consumers prevents
+			return p.because(class, limit)
+		case classAtMaximum:
 			why += "; then " + limit
 		}
 		return p.because(classScaledLate, why)

@@ -153,18 +153,9 @@ func (t *teller) blameLag(w *wait, group int32) string {
 	case busy > mostly, busy > mostly/2 && most < (w.to-w.from)/2, most < (w.to-w.from)/hardly:
 		return t.blameSpeed(w, group, owner, busy)
 	case t.coordinatorAway(w, group) > most/hardly && unowned > 0:
-		then := "the group had to form again with another one"
-		if t.Spec.Clusters[g.Cluster].Config.OffsetsReplicationFactor == 1 {
-			then = "no other broker had a replica of its offsets"
-		}
-		t.told.Why = fmt.Sprintf("the coordinator of %s was down for %s, and %s", g.Name, span(t.coordinatorAway(w, group)), then)
-		return "no coordinator"
-	case most == b.refused && lacksSpareReplica(t.topicOf(w.partition)):
-		t.told.Why = noSpareReplicaWords(t.topicOf(w.partition), readsBlocked)
-		return classMinISR
+		return t.blameCoordinator(w, group)
 	case most == b.refused:
-		t.told.Why = fmt.Sprintf("%s had fewer replicas in sync than min.insync.replicas for %s, and consumers read only what so many have", t.Partitions[w.partition].Name, span(b.refused))
-		return classMinISR
+		return t.blameUnreadable(w, &b)
 	case most == broker:
 		t.told.Why = fmt.Sprintf("%s had no leader that answered for %s, and nobody could read it", t.Partitions[w.partition].Name, span(broker))
 		return "no leader to read from"
@@ -178,6 +169,27 @@ func (t *teller) blameLag(w *wait, group int32) string {
 	}
 	t.told.Why = fmt.Sprintf("%s belonged to no member of %s for %s, while the group rebalanced", t.Partitions[w.partition].Name, g.Name, span(unowned))
 	return "rebalance"
+}
+
+// blameCoordinator explains a wait during which a group had no coordinator.
+func (t *teller) blameCoordinator(w *wait, group int32) string {
+	g := &t.Spec.Groups[group]
+	then := "the group had to form again with another one"
+	if t.Spec.Clusters[g.Cluster].Config.OffsetsReplicationFactor == 1 {
+		then = "no other broker had a replica of its offsets"
+	}
+	t.told.Why = fmt.Sprintf("the coordinator of %s was down for %s, and %s", g.Name, span(t.coordinatorAway(w, group)), then)
+	return "no coordinator"
+}
+
+// blameUnreadable explains a wait during which the ISR was too small for the high watermark to move.
+func (t *teller) blameUnreadable(w *wait, b *weight) string {
+	if topic := t.topicOf(w.partition); lacksSpareReplica(topic) {
+		t.told.Why = noSpareReplicaWords(topic, readsBlocked)
+		return classMinISR
+	}
+	t.told.Why = fmt.Sprintf("%s had fewer replicas in sync than min.insync.replicas for %s, and consumers read only what so many have", t.Partitions[w.partition].Name, span(b.refused))
+	return classMinISR
 }
 
 // ruleLag is the rule of Kafka behind a kind of lag.
@@ -349,6 +361,7 @@ func (t *teller) blameCapacity(w *wait, group, owner int32) string {
 		least = min(least, n)
 	}
 	d, own := demandOf(t.Spec, g), shares[owner]
+	d.earliest = w.from - (w.to - w.from)
 	class, why := d.bottleneck(members, w.to, w.to-w.from)
 	hottest, factor := t.hottestOf(owner, w)
 	switch {

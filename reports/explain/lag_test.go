@@ -28,7 +28,7 @@ func TestLagHasItsReason(t *testing.T) {
 		"stuck-below-the-partitions": "KEDA kept readers at 22 members for 24 partitions",
 		"consumers-away":             "ledger fell behind when the members of ledger were stopped at 60 min",
 		"more-members-less-work":     "readers fell behind when processing slowed down in all clients at 12 min",
-		"burst-at-the-trough":        "had 200 members when it fell behind at 04:05, and its autoscaler added others too late",
+		"burst-at-the-trough":        "had 200 members, and its autoscaler added others too late",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

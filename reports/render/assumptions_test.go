@@ -64,13 +64,13 @@ func TestTimeOfThePeakLag(t *testing.T) {
 		backlog []float64
 		want    string
 	}{
-		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lagged by up to 100 s at about 00:15; caught up within 60 s"},
-		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lagged by up to 100 s at about 00:45; the backlog peaked at about 5 min and was gone 60 s later"},
+		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lagged by up to 100 s at about 30 s; caught up within 60 s"},
+		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lagged by up to 100 s at about 90 s; the backlog peaked at about 10 s and was gone 60 s later"},
 		// The samples missed the peak, so their maximum is not its time.
 		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lagged by up to 100 s; caught up within 60 s"},
 	} {
 		set := resultWith(gauge("lag.drain", 60), gauge("lag.time", 100), gauge("lag.time{group=g}", 100))
-		set.Plane, set.Grid, set.About.Duration = c.plane, result.Grid{Step: 10 * time.Minute, Count: 6}, time.Hour
+		set.Plane, set.Grid, set.About.Duration = c.plane, result.Grid{Step: 20 * time.Second, Count: 6}, time.Hour
 		set.Series = []result.SeriesSummary{lineOf("lag.records{group=g}", c.backlog...), lineOf("lag.time{group=g}", c.age...)}
 		if got := wordsOf(lagInWords(set)); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)

@@ -24,7 +24,9 @@ func lagInWords(set *result.Set) []statement {
 	}
 	if drain := worstOf(set, "lag.drain"); drain >= noticed/10. {
 		// lag.drain counts from the largest backlog. Its last record is processed, and the age peaks, only later.
-		if backlog, found := peakOf(set, "lag.records"+label); known && found && peak-backlog > 3*set.Grid.Step {
+		backlog, found := peakOf(set, "lag.records"+label)
+		gap, slack := peak-backlog, 3*set.Grid.Step
+		if known && found && gap > max(slack, 10*time.Second) && (gap-slack).Seconds() <= lag { // a larger gap is between two episodes
 			words += "; the backlog peaked at " + timeOfPeak(set, backlog) + " and was gone " + rough(drain, "s") + " later"
 		} else {
 			words += "; caught up within " + rough(drain, "s")
