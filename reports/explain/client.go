@@ -81,7 +81,8 @@ func (t *teller) waitingBefore(id int32, at time.Duration, effect string) string
 	}
 	t.cluster(p, r.At-t.lookBack(p, r.At), at, -1)
 	t.attempts(r.Batch, at)
-	if s := t.Stalls[p]; lacksSpareReplica(t.topicOf(p)) && s.From <= at && at < s.To { // the buffer may fill before the ISR shrinks
+	// The buffer may fill before the broker is fenced. Without a spare replica, the failover does not end the stall.
+	if s := t.Stalls[p]; t.minISR(p) == len(t.Partitions[p].Replicas) && s.From <= at && at < s.To {
 		at = s.To
 	}
 	return t.blameBatch(r.Batch, r.At, at)

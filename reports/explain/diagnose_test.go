@@ -97,6 +97,11 @@ func TestRootCauses(t *testing.T) {
 			[]string{"topics.orders.replication_factor=3"},
 			[]expectation{{explain.Stall, "one of them did not respond"}},
 		},
+		{
+			"a single replica", "no-spare-replica", batch,
+			[]string{"topics.orders.replication_factor=1", "topics.orders.config.min.insync.replicas=1"},
+			[]expectation{{buffer, "the replication factor of orders is 1"}},
+		},
 		{"a hot key", "hot-key", both, nil, []expectation{{explain.Lag, "hot partition"}, {explain.Lag, "orders-3"}}},
 		{
 			"an autoscaler at its maximum", "autoscaler-at-maximum-small", batch, nil,
