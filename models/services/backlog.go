@@ -123,9 +123,9 @@ func (r *Run) dropWithCaller(id callID) {
 func (r *Run) split(id callID, weight int64) callID {
 	part := r.newCall()
 	c, p := &r.calls[id], &r.calls[part]
-	life := p.life
+	life, listed := p.life, p.listed
 	*p = *c
-	p.life, p.next, p.weight = life, nobody, weight
+	p.life, p.listed, p.next, p.weight = life, listed, nobody, weight
 	c.weight -= weight
 	return part
 }

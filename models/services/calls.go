@@ -11,6 +11,7 @@ type call struct {
 	weight   int64    // how many merged calls it stands for; 1 once it has a thread
 	tag      int64    // of Ask, with who
 	begun    sim.Time // when it got its thread; Never: it has none
+	listed   bool     // its place is in Run.working
 	by       callID   // who waits for it, or nobody
 	asks     callID   // what it waits for, or nobody
 	next     callID   // behind it in its instance's queue; of an unused one: the next unused
@@ -41,7 +42,7 @@ func (r *Run) newCall() callID {
 	}
 	c := &r.calls[id]
 	r.live++
-	*c = call{life: c.life, weight: 1, begun: sim.Never, by: nobody, asks: nobody, next: nobody, instance: -1, used: true}
+	*c = call{life: c.life, listed: c.listed, weight: 1, begun: sim.Never, by: nobody, asks: nobody, next: nobody, instance: -1, used: true}
 	return id
 }
 
@@ -144,7 +145,9 @@ func (r *Run) arrive(now sim.Time, id callID) {
 // begin gives a call its thread.
 func (r *Run) begin(now sim.Time, id callID) {
 	c := &r.calls[id]
-	c.begun = now
+	if c.begun = now; !c.listed {
+		c.listed, r.working = true, append(r.working, id)
+	}
 	s := &r.parties[c.party]
 	r.schedule(now.Add(r.instances[c.instance].takes(s.time.draw(&s.draws))), callWorked, id)
 }

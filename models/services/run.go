@@ -12,6 +12,7 @@ package services
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -61,7 +62,8 @@ type Run struct {
 	parties   []party // services, then requests, then readers
 	instances []instance
 	calls     []call
-	unused    callID // the first of those that can be used again
+	unused    callID   // the first of those that can be used again
+	working   []callID // calls that have had a thread since the last Used; far fewer than wait in an overload
 	scratch   []callID
 	loads     []load
 
@@ -183,12 +185,14 @@ func (r *Run) On(now sim.Time, id sim.Entity, arg int64) {
 // Used says how much of the time of its threads each service has used by now.
 func (r *Run) Used(now sim.Time) []tally.Service {
 	all := make([]tally.Service, len(r.o.Services))
-	for i := range r.calls {
-		if c := &r.calls[i]; c.there && c.begun != sim.Never {
+	r.working = slices.DeleteFunc(r.working, func(id callID) bool {
+		c := &r.calls[id]
+		if c.listed = c.there && c.begun != sim.Never; c.listed {
 			r.charge(now, c)
 			c.begun = max(c.begun, now)
 		}
-	}
+		return !c.listed
+	})
 	for i := range all {
 		s := &r.o.Services[i]
 		all[i] = tally.Service{Threads: float64(s.Instances*s.Threads) * min(now, r.o.End).Sub(r.o.Start).Seconds(), Busy: r.parties[i].used.Seconds()}
