@@ -130,7 +130,7 @@ func (s *session) check(ctx context.Context, names []string, o *checkOptions) er
 	}
 	if len(broken) > 0 {
 		report.Cases = broken
-		report.Notes = append(report.Notes, "nothing was run: mend what is broken first")
+		report.Notes = append(report.Notes, "nothing was run: fix the errors first")
 		s.say("%s", strings.TrimRight(problems, "\n"))
 		return errors.Join(s.writeReport(report, out), ended(report.ExitCode()))
 	}

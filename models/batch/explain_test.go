@@ -104,7 +104,9 @@ func checkTelling(t *testing.T, seed uint64, s *story.Story, rep result.Replicat
 		}
 		t.Errorf("seed %d, %s: "+format+"\n%s", append(append([]any{seed, x.Metric}, args...), text.String())...)
 	}
-	if x.Class == "" || x.Title == "" || len(x.Rules) == 0 || len(x.Cures) == 0 || len(x.Steps) < 2 {
+	// Lag can have a cause that no rule of Kafka explains and no setting removes. It then states the cause alone.
+	explained := len(x.Rules) > 0 && len(x.Cures) > 0 || x.Metric == "lag.time" && x.Why != ""
+	if x.Class == "" || x.Title == "" || !explained || len(x.Steps) < 2 {
 		fail("the story lacks a part")
 		return
 	}

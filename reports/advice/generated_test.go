@@ -50,7 +50,7 @@ func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 	if stats.ClopperPearsonInterval(int(misses.Load()), int(fixes.Load()), twoSided).Low > 0.05 {
 		t.Errorf("%d of %d fixes missed their 95 %% interval", misses.Load(), fixes.Load())
 	}
-	if 2*advised.Load() < ran.Load() {
+	if stats.ClopperPearsonInterval(int(advised.Load()), int(ran.Load()), twoSided).High < 0.7 || advised.Load() == 0 {
 		t.Errorf("only %d of %d scenarios got a fix, although most have a setting to correct", advised.Load(), ran.Load())
 	}
 }

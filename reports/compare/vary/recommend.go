@@ -35,7 +35,7 @@ func harms() []harm {
 		{"rejects %s", "records", 1, 1, []string{"records.lost.buffer", "records.lost.expired", "produce.success"}, rejected().of},
 		{"stalls writes for up to %s", "s", noticed, 1, []string{"produce.stall"}, greatest("produce.stall", "").of},
 		{"lets consumers lag by up to %s", "s", noticed, 1, []string{"lag.", "delivery.latency"}, greatest("lag.time", "").of},
-		{"processes %s twice", "records", 1, 0, nil, mean("records.duplicated.consumed", "").of},
+		{"duplicates %s", "records", 1, 0, nil, mean("records.duplicated.consumed", "").of},
 		{"has a p99 produce latency of %s", "s", 0.001, 0, nil, produceLatency},
 		{"takes %s for the reassignment", "s", noticed, 0, nil, mean("reassign.time", "").of},
 		{"takes %s for the rolling restart", "s", noticed, 0, nil, mean("restart.time", "").of},
@@ -150,7 +150,7 @@ func (t *Table) drawbacks(row, other int) (list []string) {
 			continue
 		}
 		is, was := h.of(&t.Runs[row]), h.of(&t.Runs[other])
-		figure, instead := result.Quantity(result.Round(is, 3), h.unit), result.Quantity(result.Round(was, 3), h.unit)
+		figure, instead := result.Quantity(is, h.unit), result.Quantity(was, h.unit)
 		if h.unit == "records" {
 			figure, instead = about(is)+" records "+t.period(), about(was)
 		}

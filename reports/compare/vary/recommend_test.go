@@ -100,7 +100,21 @@ func TestReplicationFactorEqualToMinISRIsNamed(t *testing.T) {
 		}
 		runs = append(runs, Run{Values: []string{factor}, Spec: spec, Set: new(result.Set)})
 	}
-	if got := Of([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "2: the replication factor of orders equals min.insync.replicas") {
+	if got := Of([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "with 2: the replication factor of orders equals min.insync.replicas") {
 		t.Errorf("warnings: %q", got)
+	}
+}
+
+func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
+	t.Parallel()
+	var runs []Run
+	for i, lag := range []float64{50, 31, 30} {
+		run := judgedRun(fmt.Sprint(i+1), result.Fail)
+		run.Spec.Objectives = []scenarios.Objective{{Metric: "lag.time", Value: 10}}
+		run.Set.Objectives[0].Observed, run.Set.Objectives[0].Unit = lag, "s"
+		runs = append(runs, run)
+	}
+	if got, want := Of([]string{"max"}, runs, nil).Words(), "The closest is max=2, with 31 s."; !strings.HasSuffix(got, want) {
+		t.Errorf("%q does not end with %q", got, want)
 	}
 }

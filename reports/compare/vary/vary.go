@@ -164,7 +164,7 @@ func (t *Table) warn() {
 	for _, w := range order {
 		doubt := slices.Contains(doubts, w)
 		if who := about[w]; len(who) < len(t.Runs) {
-			w = strings.Join(who, "; ") + ": " + w
+			w = "with " + strings.Join(who, "; ") + ": " + w
 		}
 		t.Warnings = append(t.Warnings, w)
 		if doubt {

@@ -86,7 +86,7 @@ func (t *Table) enough() string {
 	if t.Rows[0].Verdict == "" {
 		return "These are " + of + ". The scenario has no objectives, so that none of them can be said to be enough."
 	}
-	words, until := "None of "+of+" surely meets all objectives"+t.failEverywhere()+".", len(t.Rows)
+	words, until := "None of "+of+" surely meets all objectives"+t.failEverywhere()+"."+t.closest(), len(t.Rows)
 	if t.First != nil {
 		until = *t.First
 		words = "Of " + of + ", " + t.Name(until) + " is the first that meets all objectives." + t.cheapest()
@@ -126,6 +126,28 @@ func (t *Table) failEverywhere() string {
 		return ""
 	}
 	return ": each fails " + strings.Join(all, " and ")
+}
+
+// closest names the row that comes nearest to the first objective that all rows fail; "" if they hardly differ.
+// Of rows that come about equally near, it names the first.
+func (t *Table) closest() string {
+	for k := range t.Runs[0].Spec.Objectives {
+		if slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Objectives[k].Verdict != result.Fail.String() }) {
+			continue
+		}
+		gaps := make([]float64, len(t.Rows))
+		for i := range t.Rows {
+			gaps[i] = math.Abs(float64(t.Rows[i].Objectives[k].Observed) - t.Runs[i].Spec.Objectives[k].Value)
+		}
+		near := slices.Min(gaps) * (1 + worthSaying)
+		if !(slices.Max(gaps) > near) { // also if a figure is not known
+			return ""
+		}
+		row := slices.IndexFunc(gaps, func(gap float64) bool { return gap <= near })
+		o := t.Rows[row].Objectives[k]
+		return fmt.Sprintf(" The closest is %s, with %s.", t.with(row), result.Quantity(float64(o.Observed), o.Unit))
+	}
+	return ""
 }
 
 // cheapest names the value that meets all objectives with the fewest member-hours; "" if the recommended
