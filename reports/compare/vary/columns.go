@@ -39,14 +39,18 @@ func columnsOf(runs []Run) []Column {
 		columns = append(columns, c)
 	}
 	for i := range columns {
-		c := &columns[i]
-		for k := range runs {
-			if m, found := runs[k].Set.Metric(c.Metric); found && c.Unit == "" {
-				c.Unit = m.Unit
-			}
-		}
+		columns[i].fillUnit(runs)
 	}
 	return columns
+}
+
+// fillUnit gives a column without a unit that of its metric.
+func (c *Column) fillUnit(runs []Run) {
+	for k := range runs {
+		if m, found := runs[k].Set.Metric(c.Metric); found && c.Unit == "" {
+			c.Unit = m.Unit
+		}
+	}
 }
 
 // promises reports whether a group of a run says what becomes of records whose member dies, which costs latency.
