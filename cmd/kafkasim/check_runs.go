@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
@@ -43,6 +44,9 @@ func (e *examiner) examine(ctx context.Context, b *candidate) ([]gate.Case, gate
 	if b.before != nil {
 		in.Lost, in.Won, in.Notes, in.Scope = b.change.Lost, b.change.Won, b.change.Notes, b.change.Scope
 		in.Unchanged, in.Recorded = gate.IsUnchanged(b.before, b.spec), b.change.Entry.Figures
+		if e.o.faults != "standard" { // the standard faults replace the scenario's own
+			in.Lost = slices.Concat(in.Lost, b.change.Untested)
+		}
 	}
 	if e.o.guarantees {
 		return []gate.Case{gate.Guarantees(&in)}, gate.Entry{}, nil

@@ -42,7 +42,8 @@ func Compare(before, after *Setup, topics []Pair) Diff {
 	}
 	c.compareWrites()
 	c.compareReads()
-	order := append(kinds(), RetentionTime, RetentionBytes)
+	c.compareSubscriptions(slices.Concat(topics, c.moves))
+	order := append(kinds(), Subscription, Compaction, RetentionTime, RetentionBytes)
 	slices.SortStableFunc(c.deltas, func(a, b delta) int { return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)) })
 	for _, d := range c.deltas {
 		if d.Subjects = distinct(d.Subjects); d.weaker {
@@ -81,6 +82,7 @@ type writePair struct {
 type comparison struct {
 	before, after *Setup
 	topics        []Pair
+	moves         []Pair // the old and the new topic of producers that have moved
 	diff          Diff
 	deltas        []delta
 	at            map[string]int // index in deltas by Words
@@ -116,7 +118,8 @@ func (c *comparison) compareTopics(t Pair) {
 	was, is := &c.before.topics[t.Before], &c.after.topics[t.After]
 	deltas := deltasOf([]Guarantee{elections(was)}, []Guarantee{elections(is)})
 	keepsLoad := c.after.topicItems[t.After].load >= c.before.topicItems[t.Before].load
-	deltas = append(deltas, retentionChanges(&c.before.Spec.Topics[t.Before], &c.after.Spec.Topics[t.After], keepsLoad)...)
+	old, now := &c.before.Spec.Topics[t.Before], &c.after.Spec.Topics[t.After]
+	deltas = append(deltas, withCompaction(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
 	if len(c.before.writes.ofTopic[t.Before]) == 0 || len(c.after.writes.ofTopic[t.After]) == 0 {
 		standard := producer{acks: scenarios.AcksAll, idempotence: true}
 		deltas = append(deltas, c.writeDeltas(standard, standard, t)...)
@@ -157,7 +160,7 @@ func (c *comparison) compareWrites() {
 			c.diff.Producers = append(c.diff.Producers, clients)
 		}
 		if !compared[t] { // the producer has moved to another topic
-			compared[t] = true
+			compared[t], c.moves = true, append(c.moves, t)
 			c.compareTopics(t)
 		}
 		c.record(c.writeDeltas(c.before.producers[clients.Before], c.after.producers[clients.After], t), func() string {

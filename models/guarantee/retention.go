@@ -3,6 +3,8 @@ package guarantee
 import (
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -14,6 +16,7 @@ import (
 const (
 	RetentionTime  = "retention.time"
 	RetentionBytes = "retention.bytes"
+	Compaction     = "retention.compaction"
 )
 
 // Retention describes how long and how much each topic retains. Topics with equal limits share an entry.
@@ -25,6 +28,9 @@ func Retention(spec *scenarios.Spec) []Guarantee {
 		names[i], limits[i] = s.TopicName(i), "records are retained "+retentionTime(t)
 		if t.Config.RetentionBytes != scenarios.Unbounded {
 			limits[i] += ", " + retentionSize(t)
+		}
+		if compactionSetting(t) != "" {
+			limits[i] += ", but compaction keeps only the latest record of each key"
 		}
 	}
 	l := newList()
@@ -88,4 +94,33 @@ func retentionChanges(before, after *scenarios.Topic, keepsLoad bool) []delta {
 		add(RetentionBytes, weaker, fmt.Sprintf("retention.bytes=%d", bytes), retentionSize)
 	}
 	return out
+}
+
+// compactionSetting returns the setting that makes a topic compacted, as in cleanup.policy=compact, or
+// "" if the topic is not compacted.
+//
+// Source: the topic config cleanup.policy in Kafka's documentation.
+func compactionSetting(t *scenarios.Topic) string {
+	for i := range t.Others {
+		if s := &t.Others[i]; s.Name == "cleanup.policy" && strings.Contains(s.Value, "compact") {
+			return s.Name + "=" + s.Value
+		}
+	}
+	return ""
+}
+
+// withCompaction adds a change of compaction to the changes of a topic's retention limits. Was and
+// is are results of compactionSetting.
+func withCompaction(limits []delta, was, is string) []delta {
+	switch {
+	case was == "" && is != "":
+		// cleanup.policy=compact also lifts the limits, which is no improvement if history is discarded.
+		return append(slices.DeleteFunc(limits, func(d delta) bool { return !d.weaker }), delta{true, Change{
+			Kind: Compaction, Settings: []string{is},
+			Words: "compaction discards all but the latest record of each key (" + is + "); before: every record was kept until retention deleted it",
+		}})
+	case was != "" && is == "":
+		return append(limits, delta{false, Change{Kind: Compaction, Words: "compaction no longer discards the earlier records of a key; before: " + was}})
+	}
+	return limits
 }

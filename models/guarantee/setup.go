@@ -100,7 +100,7 @@ func (s *Setup) addTopic(index int) {
 	it.writers, it.readers = s.writes.join(index, name), s.reads.join(index, name)
 	own := s.topics[index]
 	own.cluster = 0 // an index, which changes with the order of the clusters
-	it.settings = fmt.Sprint(own, t.Config.RetentionTime, t.Config.RetentionBytes, s.writes.join(index, settings), s.reads.join(index, settings))
+	it.settings = fmt.Sprint(own, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "", s.writes.join(index, settings), s.reads.join(index, settings))
 	s.topicItems = append(s.topicItems, it)
 }
 

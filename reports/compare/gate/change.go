@@ -27,6 +27,7 @@ type Change struct {
 	Origins   []string // the names of all stored scenarios that it has topics of
 	Scope     Scope
 	Lost, Won []string // guarantees and objectives that are weaker, and guarantees that are stronger
+	Untested  []string // faults that the objectives are no longer tested against
 	Notes     []string // what was renamed, split, added or removed
 	names     renames
 }

@@ -2,8 +2,9 @@
 // baseline holds of them.
 //
 // A change fails if it weakens a guarantee or cuts retention, if it removes or loosens an objective,
-// if an objective fails that held before, or if a figure is worse beyond the noise in runs that share
-// their random numbers. On request, figures that differ only by the version of kafkasim fail too.
+// if it hides a fault from the objectives, if an objective fails that held before, or if a figure is
+// worse beyond the noise in runs that share their random numbers. On request, figures that differ only
+// by the version of kafkasim fail too.
 //
 // Match pairs the scenarios with the baseline and does the comparisons that need no simulation.
 // Judge adds the results of the runs.

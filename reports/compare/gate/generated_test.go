@@ -20,17 +20,19 @@ type project struct {
 }
 
 type testFile struct {
-	source, name, comment string
-	racks                 int
-	objectives            []string
-	topics                []*testTopic
-	added                 bool
+	source, name, comment   string
+	racks, duration, warmup int   // times in seconds
+	faults                  []int // when a broker crashes
+	objectives              []string
+	topics                  []*testTopic
+	added                   bool
 }
 
 type testTopic struct {
 	name                         string
 	partitions, replicas, minISR int
 	retentionMS, retentionBytes  int
+	policy                       string
 	unclean, added               bool
 	producers, groups            []*testClient
 }
@@ -65,13 +67,15 @@ func (p *project) newGroup(commit string) *testClient {
 func (p *project) newTopic() *testTopic {
 	return &testTopic{
 		name: p.newName(), partitions: oneOf(p, 6, 12), replicas: 3, minISR: 2, retentionMS: oneOf(p, 86400000, 604800000), retentionBytes: oneOf(p, -1, 1<<30),
+		policy:    "delete",
 		producers: []*testClient{p.newProducer(safeProducer), p.newProducer(oneOf(p, safeProducer, "acks: 1"))},
 		groups:    []*testClient{p.newGroup(safeGroup), p.newGroup(oneOf(p, safeGroup, "before_processing"))},
 	}
 }
 
 func (p *project) addFile(topics ...*testTopic) *testFile {
-	f := &testFile{source: p.newName() + ".yaml", name: p.newName(), racks: 3, topics: topics, objectives: []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}}
+	f := &testFile{source: p.newName() + ".yaml", name: p.newName(), racks: 3, duration: 60, faults: []int{20, 40}, topics: topics}
+	f.objectives = []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}
 	p.files = append(p.files, f)
 	return f
 }
@@ -84,11 +88,14 @@ func newProject(seed uint64) *project {
 }
 
 func (f *testFile) text() string {
-	var topics, producers, groups []string
+	var topics, producers, groups, faults []string
+	for _, at := range f.faults {
+		faults = append(faults, fmt.Sprintf("{at: %d s, kind: broker_crash, target: broker 1, duration: 5 s}", at))
+	}
 	objectives := slices.Clone(f.objectives)
 	for _, t := range f.topics {
-		topics = append(topics, fmt.Sprintf("{name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d, retention.ms: %d, retention.bytes: %d, unclean.leader.election.enable: %t}}",
-			t.name, t.partitions, t.replicas, t.minISR, t.retentionMS, t.retentionBytes, t.unclean))
+		topics = append(topics, fmt.Sprintf("{name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d, retention.ms: %d, retention.bytes: %d, unclean.leader.election.enable: %t, cleanup.policy: %q}}",
+			t.name, t.partitions, t.replicas, t.minISR, t.retentionMS, t.retentionBytes, t.unclean, t.policy))
 		for _, c := range t.producers {
 			producers = append(producers, fmt.Sprintf("{name: %s, topic: %s, rate: %d/s, record_size: 1 KB, config: {%s}}", c.name, t.name, c.load, c.setting))
 		}
@@ -100,7 +107,8 @@ func (f *testFile) text() string {
 		}
 	}
 	const next = "\n  - "
-	return fmt.Sprintf("# %s\nscenario: %s\nduration: 1 min\ncluster: {brokers: 6, racks: %d, controllers: 3}\n", f.comment, f.name, f.racks) +
+	return fmt.Sprintf("# %s\nscenario: %s\nduration: %d s\nwarmup: %d s\ncluster: {brokers: 6, racks: %d, controllers: 3}\n", f.comment, f.name, f.duration, f.warmup, f.racks) +
+		"faults: [" + strings.Join(faults, ", ") + "]\n" +
 		"topics:" + next + strings.Join(topics, next) + "\nproducers:" + next + strings.Join(producers, next) +
 		"\nconsumers:" + next + strings.Join(groups, next) + "\nobjectives:" + next + strings.Join(objectives, next) + "\n"
 }
@@ -253,6 +261,9 @@ func cosmeticEdits() []edit {
 		{"reword objectives", func(p *project) {
 			p.file().objectives = []string{"max(records.lost.acked)<=0", "max(produce.stall) < 0.5 min"}
 		}},
+		{"move the faults", func(p *project) { p.file().faults = []int{25, 45} }},
+		{"a warm-up that ends before the faults", func(p *project) { p.file().warmup = 10 }},
+		{"a shorter run with all faults", func(p *project) { p.file().duration = 55 }},
 		{"tighten objectives", onTopics(func(_ *project, t *testTopic) { t.groups[0].maxLag = 30 })},
 	}
 }
@@ -271,6 +282,21 @@ func weakeningEdits() []edit {
 		{"unclean elections", onTopic(func(_ *project, t *testTopic) { t.unclean = true })},
 		{"shorter retention", onTopic(func(_ *project, t *testTopic) { t.retentionMS = 60000 })},
 		{"smaller retention", onTopic(func(_ *project, t *testTopic) { t.retentionBytes = 1 << 20 })},
+		{"compaction", onTopic(func(_ *project, t *testTopic) { t.policy = "compact" })},
+		{"compaction with deletion", onTopic(func(_ *project, t *testTopic) { t.policy = "compact,delete" })},
+		{"split off a topic that no group reads", func(p *project) {
+			f, t := p.topic()
+			half := *t
+			half.name, half.producers, half.groups = t.name+"-eu", p.halve(t.producers), nil
+			f.topics = append(f.topics, &half)
+		}},
+		{"a warm-up that hides a fault", func(p *project) { p.file().warmup = 30 }},
+		{"a run that ends before a fault", func(p *project) { f := p.file(); f.duration, f.faults = 30, f.faults[:1] }},
+		{"remove the faults", func(p *project) {
+			for _, f := range p.files {
+				f.faults = nil
+			}
+		}},
 		{"fewer racks", func(p *project) { p.file().racks = 2 }},
 		{"commit before processing", func(p *project) { p.client(safeGroup).setting = "before_processing" }},
 		{"auto.offset.reset=latest", func(p *project) { p.client(safeGroup).reset = "latest" }},
@@ -296,7 +322,7 @@ func check(before, after []Current) (failures, notes []string) {
 	changes, deleted := Match(stored, after)
 	for _, c := range changes {
 		if c != nil {
-			failures, notes = append(failures, c.Lost...), append(notes, c.Notes...)
+			failures, notes = slices.Concat(failures, c.Lost, c.Untested), append(notes, c.Notes...)
 		}
 	}
 	for _, s := range deleted {

@@ -45,7 +45,7 @@ const worsening = 5
 func Judge(in *Input) (Case, error) {
 	c := Guarantees(in)
 	c.Runs, c.New, c.Of = in.Now.Set.Replications, in.Before == nil, len(in.Now.Set.Objectives)
-	c.Same = in.Before != nil && in.Unchanged
+	c.Same = in.Before != nil && in.Unchanged && len(in.Lost) == 0 // compaction changes no result
 	if in.Broken != "" {
 		c.Findings = append(c.Findings, Finding{Weight: Fails, Words: in.Broken})
 	}

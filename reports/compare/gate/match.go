@@ -61,6 +61,7 @@ func Match(stored []Stored, current []Current) (changes []*Change, deleted []Sto
 	linkMovedTopics(before, after, guarantee.SameWorkload)
 	for _, from := range before {
 		for _, l := range from.links {
+			l.addSplitParts()
 			l.diff = guarantee.Compare(from.setup, l.to.setup, l.topics)
 			l.names = renamesOf(l)
 		}
@@ -75,6 +76,7 @@ func Match(stored []Stored, current []Current) (changes []*Change, deleted []Sto
 			continue
 		}
 		compareObjectives(from)
+		compareFaults(from)
 		noteRemovals(from)
 	}
 	return changes, deleted
@@ -166,6 +168,24 @@ func linkMovedTopics(before, after []*node, evidence guarantee.Evidence) {
 			if topics := guarantee.MatchTopics(from.setup, to.setup, left, to.unpairedTopics(), evidence); len(topics) > 0 {
 				connect(from, to, topics)
 			}
+		}
+	}
+}
+
+// addSplitParts pairs topics that have moved to another scenario with the parts that were split off
+// them there.
+func (l *link) addSplitParts() {
+	unpaired := l.to.unpairedTopics()
+	if len(unpaired) == 0 || l.from.primary && l == l.from.links[0] { // matched as wholes, parts included
+		return
+	}
+	var from, to []int
+	for _, t := range l.topics {
+		from, to = append(from, t.Before), append(to, t.After)
+	}
+	for _, t := range guarantee.MatchTopics(l.from.setup, l.to.setup, from, append(to, unpaired...), guarantee.AnyLikeness) {
+		if slices.Contains(unpaired, t.After) {
+			l.topics = append(l.topics, t)
 		}
 	}
 }

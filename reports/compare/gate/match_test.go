@@ -33,6 +33,7 @@ func checkTexts(t *testing.T, before, after string) (failures, notes string) {
 func TestChangesAreMatchedOrNamed(t *testing.T) {
 	t.Parallel()
 	const audit = "consumers:\n  - {group: audit, topics: [orders], members: 1, processing: {time: 2 ms}%s}\n"
+	split := []string{"web, topic: orders", "web, topic: orders-eu", "  - {name: logs", "  - {name: orders-eu, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n  - {name: logs"}
 	for _, c := range []struct {
 		name          string
 		replace       []string
@@ -45,6 +46,11 @@ func TestChangesAreMatchedOrNamed(t *testing.T) {
 		{"a topic without producers", []string{"1, replication_factor: 3", "1, replication_factor: 1"}, "topic idle: while a broker is down", ""},
 		{"fewer partitions under a size limit", []string{"partitions: 6", "partitions: 3"}, "up to 1 GiB per partition in 3 partitions", ""},
 		{"longer retention", []string{"retention.bytes: 1073741824", "retention.ms: -1"}, "", ""},
+		{"compaction", []string{"retention.bytes: 1073741824", "cleanup.policy: compact"}, "topic orders: compaction discards all but the latest record of each key (cleanup.policy=compact)", ""},
+		{"a split that the group does not follow", split, "group billing: does not read topic orders-eu, which now gets records that went to orders", "topic split"},
+		{"a split that the group follows", append([]string{"[orders]", "[orders, orders-eu]"}, split...), "", "topic split"},
+		{"a group that leaves its topic", []string{"[orders]", "[logs]"}, "group billing: no longer reads topic orders", ""},
+		{"a removed group", []string{"consumers:", "#", "  - {group", "# "}, "", "group removed: billing"},
 		{"a removed topic", []string{"  - {name: idle", "# "}, "", "topic removed: idle"},
 		{"an unrelated topic in its place", []string{"idle, partitions: 1, replication_factor: 3", "tmp, partitions: 4, replication_factor: 1"}, "", "topic added: tmp"},
 		{"a merge into a weaker producer", []string{"  - {name: pay", "# ", "50/s", "150/s"}, "web (was pay) → orders", "producer merged: pay into web"},
@@ -59,6 +65,41 @@ func TestChangesAreMatchedOrNamed(t *testing.T) {
 		failures, notes := checkTexts(t, shop, strings.NewReplacer(c.replace...).Replace(shop))
 		if (failures == "") != (c.failure == "") || !strings.Contains(failures, c.failure) || !strings.Contains(notes, c.note) {
 			t.Errorf("%s: failures %q and notes %q, want %q and %q", c.name, failures, notes, c.failure, c.note)
+		}
+	}
+}
+
+func TestObjectivesKeepTheirFaults(t *testing.T) {
+	t.Parallel()
+	const (
+		lag    = "objectives: [max(lag.time) < 5 s]\n"
+		loss   = "objectives: [records.lost.acked == 0]\n"
+		crash  = "faults: [{at: 20 s, kind: broker_crash, target: broker 1, duration: 10 s}]\n"
+		random = "faults: [{process: exponential, mtbf: 1 min, each: broker, kind: broker_crash, duration: 5 s}]\n"
+		hidden = "now hides a broker_crash fault"
+		gone   = "fault removed: the objectives are no longer tested against any broker_crash fault"
+	)
+	for _, c := range []struct {
+		name, before string
+		replace      []string
+		failure      string
+	}{
+		{"a deleted fault", loss + crash, []string{crash, ""}, gone},
+		{"a deleted fault without objectives", crash, []string{crash, ""}, ""},
+		{"another kind of fault", loss + crash, []string{"broker_crash", "broker_stop"}, gone},
+		{"another time, target and length", lag + crash, []string{"20 s", "40 s", "broker 1", "broker 2", "10 s", "1 s"}, ""},
+		{"a warm-up over the fault", lag + crash, []string{"faults:", "warmup: 40 s\nfaults:"}, "the warmup of 40 s " + hidden},
+		{"a warm-up over its start", lag + crash, []string{"faults:", "warmup: 25 s\nfaults:"}, hidden},
+		{"a warm-up over its rest", lag + crash + "warmup: 25 s\n", []string{"25 s", "30 s"}, hidden},
+		{"a warm-up until its start", lag + crash, []string{"faults:", "warmup: 20 s\nfaults:"}, ""},
+		{"a warm-up that no objective depends on", loss + crash, []string{"faults:", "warmup: 40 s\nfaults:"}, ""},
+		{"a fault moved into the warm-up", lag + crash + "warmup: 15 s\n", []string{"20 s", "1 s"}, hidden},
+		{"a warm-up over random faults", lag + random, []string{"faults:", "warmup: 40 s\nfaults:"}, hidden},
+		{"less time for random faults", loss + random, []string{"duration: 1 min", "duration: 10 s"}, "fewer random broker_crash faults"},
+	} {
+		failures, _ := checkTexts(t, shop+c.before, strings.NewReplacer(c.replace...).Replace(shop+c.before))
+		if (failures == "") != (c.failure == "") || !strings.Contains(failures, c.failure) {
+			t.Errorf("%s: failures %q, want %q", c.name, failures, c.failure)
 		}
 	}
 }
