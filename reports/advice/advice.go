@@ -32,6 +32,8 @@ type Lab struct {
 const (
 	// worthAdvice is the share by which a change must reduce the metric. Nobody changes a cluster for less.
 	worthAdvice = 0.1
+	// farLarger is the factor by which one loss must exceed another to take precedence over it.
+	farLarger = 10
 	// maxFixes is the number of changes that are offered at most.
 	maxFixes = 3
 	// together is the number of runs that are simulated in parallel before the budget is checked again.
@@ -56,11 +58,14 @@ type search struct {
 // the steps before it. If they add no machines and leave some of the problem, the best change that adds
 // machines may follow as an alternative.
 //
-// The first change is always confirmed. Further work starts only while the search has cost less than
-// tries runs and one confirmation.
+// The first change is always confirmed, and so is a second one for a far larger loss. Further work starts
+// only while the search has cost less than tries runs and one confirmation.
 func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, target string, diagnosed []result.Cure, tries float64) ([]result.Cure, error) {
 	s := &search{Lab: l, original: spec, set: set, tries: tries, runs: runsToConfirm(set, target, tries)}
 	unchanged := &sample{search: s, spec: spec}
+	if unchanged.isAllowed(target) {
+		return nil, nil
+	}
 	first := s.screen(ctx, unchanged, target, diagnosed)
 	var cures []result.Cure
 	previous, metric, candidates := unchanged, target, first
@@ -75,7 +80,8 @@ func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, t
 		cure := best.cure(previous, metric, len(cures)+1)
 		cures = append(cures, cure)
 		previous, metric = best.sample, nextMetric(best.sample, metric)
-		if metric == "" || !s.hasBudget() {
+		isUrgent := len(cures) == 1 && metric == largerLoss(set, target)
+		if metric == "" || !s.hasBudget() && !isUrgent {
 			break
 		}
 		if cause := s.diagnose(ctx, previous, metric); cause != nil {
@@ -86,16 +92,31 @@ func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, t
 			candidates = s.screen(ctx, previous, metric, diagnosed)
 		}
 	}
-	if n := len(cures); n > 0 && n < maxFixes && metric != "" && !cures[n-1].Machines && s.hasBudget() {
-		first = slices.DeleteFunc(first, func(c *candidate) bool { return !c.addsMachines || c.isTried })
-		if best := s.confirmBest(ctx, unchanged, target, first); best != nil {
-			cures = append(cures, best.cure(unchanged, target, 1))
-		}
+	if n := len(cures); n > 0 {
+		cures[n-1].Gain += previous.stillFailing(cures...)
+	}
+	if metric != "" {
+		cures = s.withAlternative(ctx, cures, unchanged, target, first)
 	}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	return cures, nil
+}
+
+// withAlternative appends the best screened change that adds machines to a series of steps that adds none.
+func (s *search) withAlternative(ctx context.Context, steps []result.Cure, unchanged *sample, target string, screened []*candidate) []result.Cure {
+	if n := len(steps); n == 0 || n == maxFixes || steps[n-1].Machines || !s.hasBudget() {
+		return steps
+	}
+	screened = slices.DeleteFunc(screened, func(c *candidate) bool { return !c.addsMachines || c.isTried })
+	best := s.confirmBest(ctx, unchanged, target, screened)
+	if best == nil {
+		return steps
+	}
+	cure := best.cure(unchanged, target, 1)
+	cure.Gain += best.sample.stillFailing(cure)
+	return append(steps, cure)
 }
 
 func (s *search) hasBudget() bool {
@@ -114,10 +135,14 @@ func runsToConfirm(set *result.Set, metric string, tries float64) []int {
 	return runs
 }
 
-// nextMetric returns what the next step has to reduce: the same metric while it is noticeable, and after
-// a loss the worst kind of loss that remains. It returns "" if nothing is left.
+// nextMetric returns what the next step has to reduce: a far larger loss, else the same metric while it
+// is noticeable and no objective allows it, and after a loss the worst kind of loss that remains. It returns
+// "" if nothing is left.
 func nextMetric(s *sample, metric string) string {
-	if isNoticeable(metric, s.figure(metric)) {
+	if larger := largerLoss(s.set, metric); larger != "" && s.figure(larger) > farLarger*s.figure(metric) {
+		return larger
+	}
+	if isNoticeable(metric, s.figure(metric)) && !s.isAllowed(metric) {
 		return metric
 	}
 	if isLoss(metric) || metric == explain.AtRisk {
@@ -131,17 +156,20 @@ func nextMetric(s *sample, metric string) string {
 }
 
 // diagnose explains a loss that remains in a changed scenario. It returns nil for other metrics, whose
-// first diagnosis still applies, and if no simulated record shows the loss.
+// first diagnosis still applies, and if the cause is unknown.
 func (s *search) diagnose(ctx context.Context, changed *sample, metric string) *result.Cause {
 	if !isLoss(metric) {
 		return nil
 	}
-	s.spent += lookTakes
-	told, err := s.Follow(ctx, changed.spec, s.runs[changed.worst(metric)])
-	if err != nil || told == nil {
+	worst := changed.worst(metric)
+	told, err := explain.Diagnose(changed.sets[worst], changed.spec, metric, 0, func() (*story.Story, error) {
+		s.spent += lookTakes
+		return s.Follow(ctx, changed.spec, s.runs[worst])
+	})
+	if err != nil || !told.HasCause() {
 		return nil
 	}
-	return explain.Cause(told, metric)
+	return told.Cause()
 }
 
 // explainRemaining adds a diagnosis to the remaining loss that it is about.
@@ -149,7 +177,7 @@ func explainRemaining(effect *result.Effect, cause *result.Cause) {
 	for i := range effect.Remaining {
 		if loss := &effect.Remaining[i]; loss.Metric == cause.Metric {
 			loss.Why = cause.Why
-			if len(loss.Topics) > len(cause.Topics) && loss.Why != "" {
+			if len(loss.Topics) > max(1, len(cause.Topics)) && loss.Why != "" {
 				loss.Why = "in " + cmp.Or(result.Named("topic", cause.Topics), "one of them") + ", " + loss.Why
 			}
 		}

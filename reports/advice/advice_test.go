@@ -290,7 +290,7 @@ func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	embedded, _ := scenarios.ByName("controller-is-leader")
-	spec := parse(t, string(embedded.Source), "runs=4")
+	spec := parse(t, string(embedded.Source), "runs=4", "objectives=[max(produce.stall) < 5 s]")
 	set, lab := judged(t, spec)
 	again := lab.Again
 	lab.Again = func(ctx context.Context, changed *scenarios.Spec, n int, full bool) (*result.Set, error) {

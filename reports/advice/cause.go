@@ -2,6 +2,7 @@ package advice
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
@@ -45,22 +46,48 @@ func (l *Lab) Explain(ctx context.Context, spec *scenarios.Spec, set *result.Set
 		if run < 0 {
 			continue
 		}
-		cause, err := l.causeOf(ctx, spec, set, metric, run)
+		told, err := l.causeOf(ctx, spec, set, metric, run)
 		if err != nil {
 			return err
 		}
-		if cause == nil {
+		if told == nil {
 			continue // a second on the time line, and less for each record
 		}
-		set.Cause = cause
-		if tries < 1 {
-			cause.Cures = nil
-			return nil
-		}
-		cause.Cures, err = l.find(ctx, spec, set, metric, cause.Cures, tries)
-		return err
+		return l.advise(ctx, spec, set, told, tries)
 	}
 	return nil
+}
+
+// advise stores a cause in a result, together with the cause of any far larger loss and the tested fixes.
+func (l *Lab) advise(ctx context.Context, spec *scenarios.Spec, set *result.Set, told *explain.Telling, tries float64) (err error) {
+	cause := told.Cause()
+	set.Cause, cause.Cures = cause, nil
+	var larger *explain.Telling
+	if metric := largerLoss(set, told.Metric); metric != "" {
+		if larger, err = l.causeOf(ctx, spec, set, metric, explain.Where(set, metric, 0)); err != nil {
+			return err
+		}
+	}
+	if larger.HasCause() && !strings.Contains(told.Why, larger.Why) {
+		cause.Why = "most records are lost because " + larger.Why + "; a smaller loss has another cause: " + told.Why
+	}
+	if tries < 1 {
+		return nil
+	}
+	cause.Cures, err = l.find(ctx, spec, set, told.Metric, explain.AsCures(told.Cures), tries)
+	if err == nil && len(cause.Cures) == 0 && larger.HasCause() {
+		cause.Cures, err = l.find(ctx, spec, set, larger.Metric, explain.AsCures(larger.Cures), tries)
+	}
+	return err
+}
+
+// largerLoss returns the largest kind of loss in a result if it is far larger than the given loss, or else "".
+func largerLoss(set *result.Set, metric string) string {
+	largest := explain.Dearest(set, explain.Losses())
+	if !isLoss(metric) || figureIn(set, largest) <= farLarger*figureIn(set, metric) {
+		return ""
+	}
+	return largest
 }
 
 // replicationsAgain is how many may be simulated after a run.
@@ -72,14 +99,10 @@ func replicationsAgain(set *result.Set) int {
 }
 
 // causeOf is how a metric came about in a replication; nil where there is nothing to tell.
-func (l *Lab) causeOf(ctx context.Context, spec *scenarios.Spec, set *result.Set, metric string, run int) (*result.Cause, error) {
+func (l *Lab) causeOf(ctx context.Context, spec *scenarios.Spec, set *result.Set, metric string, run int) (*explain.Telling, error) {
 	replay := func() (*story.Story, error) { return l.Look(ctx, run) }
 	if set.Plane == "batch" && set.Replications == 1 && !explain.IsQuickToReplay(set) {
 		replay = nil // it would take longer than the run did
 	}
-	told, err := explain.Diagnose(set, spec, metric, run, replay)
-	if told == nil {
-		return nil, err
-	}
-	return told.Cause(), nil
+	return explain.Diagnose(set, spec, metric, run, replay)
 }

@@ -60,8 +60,16 @@ func (s *sample) figure(metric string) float64 {
 		return figureIn(s.set, metric)
 	}
 	values := s.values(metric)
-	if isTime(metric) || len(values) == 1 {
+	if isTime(metric) {
 		return slices.Max(values)
+	}
+	return s.mean(values)
+}
+
+// mean estimates the mean of all runs from the values in the runs of the search, as figure describes.
+func (s *sample) mean(values []float64) float64 {
+	if len(values) == 1 {
+		return values[0]
 	}
 	all := float64(s.set.Replications)
 	return (values[0] + (all-1)*sum(values[1:])/float64(len(values)-1)) / all

@@ -23,8 +23,8 @@ type candidate struct {
 }
 
 // screen simulates each proposal in the run where the metric is worst, and returns those that reduce it
-// there without losing more records. Changes that rule out the loss come first, then those that need no
-// machines, and within each class the most effective.
+// there without losing more records. Changes that rule out the loss come first, then those that remove
+// nearly all of it, then those that need no machines, and within each class the most effective.
 func (s *search) screen(ctx context.Context, previous *sample, metric string, diagnosed []result.Cure) []*candidate {
 	position := previous.worst(metric)
 	var passed []*candidate
@@ -51,9 +51,14 @@ func (s *search) screen(ctx context.Context, previous *sample, metric string, di
 		}
 	}
 	isProvable := func(c *candidate) bool { return isBounded(metric) && sparesAll(c.sample.spec) }
+	// A larger buffer can merely turn dropped records into expired ones, so all kinds of loss count.
+	removesLoss := func(c *candidate) bool {
+		return isLoss(metric) && !isBounded(metric) && lostIn(c.screened) <= previous.lost()[position]/farLarger
+	}
 	slices.SortStableFunc(passed, func(a, b *candidate) int {
 		return cmp.Or(
 			compareBools(isProvable(b), isProvable(a)),
+			compareBools(removesLoss(b), removesLoss(a)),
 			compareBools(a.addsMachines, b.addsMachines),
 			cmp.Compare(valueIn(a.screened, metric, 0), valueIn(b.screened, metric, 0)),
 			cmp.Compare(lostIn(a.screened), lostIn(b.screened)),

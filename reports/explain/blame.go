@@ -28,6 +28,8 @@ func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Dura
 		class = t.blameMinISR(p)
 	case most == 0:
 		class = t.blameHealthy(p, producer, &w, window{from, to})
+	case (most == w.crashed || most == w.stopped) && isUnreplicated(t.topicOf(p)): // fencing the broker sooner elects no leader
+		class = t.blameLeaderless(p)
 	case most == w.crashed && w.vanished == w.crashed && producer.Config.RequestTimeout > t.config().SessionTimeout:
 		class = t.blameLostMachine(producer, &w)
 	case most == w.crashed:
@@ -309,7 +311,7 @@ func (t *teller) blameLeaderless(p int32) string {
 		t.cure("unclean.leader.election.enable=true: any live replica may lead then", "what it lacks is lost, acknowledged or not",
 			topicSetting(topic, "unclean.leader.election.enable", true))
 	}
-	if topic.ReplicationFactor == 1 {
+	if isUnreplicated(topic) {
 		t.told.Why = "the replication factor of " + topic.Name + " is 1, so a partition has no leader while its broker is down"
 	}
 	return "no leader"

@@ -164,6 +164,9 @@ func (e *evidence) atRisk() *Telling {
 // classUnknown is the class of an explanation that found no cause.
 const classUnknown = "unknown"
 
+// HasCause reports whether an explanation found the root cause.
+func (t *Telling) HasCause() bool { return t != nil && t.Class != classUnknown }
+
 // unknownCause is the Why line for an unknown cause. It states what was ruled out.
 func unknownCause(ruledOut string) string { return "unknown: " + ruledOut }
 

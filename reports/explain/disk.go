@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
@@ -203,8 +204,24 @@ func (u *diskUsage) smallerLogs() []Cure {
 		return nil
 	}
 	return []Cure{{
-		Setting: "a retention.bytes that fits the disks",
+		Setting: smallerLogsWords(set, broker),
 		Price:   fmt.Sprintf("logs hold less than %s of traffic, and a consumer that lags further loses records", roughly(fromSeconds(holds))),
 		Set:     append(set, broker...),
 	}}
+}
+
+// smallerLogsWords names the settings that the flags of smallerLogs change.
+func smallerLogsWords(topics, broker []scenarios.Override) string {
+	var others []string
+	if slices.ContainsFunc(topics, func(o scenarios.Override) bool { return strings.HasSuffix(o.Path, ".segment.bytes") }) {
+		others = append(others, "a smaller segment.bytes")
+	}
+	if len(broker) > 0 {
+		others = append(others, "a shorter log.retention.check.interval.ms on the brokers")
+	}
+	words := "a retention.bytes that fits the disks"
+	if len(others) > 0 {
+		words += ", with " + strings.Join(others, " and ")
+	}
+	return words
 }

@@ -76,7 +76,7 @@ func (e *extender) extend(cure result.Cure) Proposal {
 		rewrite = func(peer string) []string { return e.forProducer(cure.Set, origin, e.producers[peer]) }
 	} else if origin, _ := entryOf(cure.Set[0], "topics", e.topics); origin != nil {
 		p.noun, p.Parts[0].Name, peers = topicNoun, origin.Name, e.affected.Topics
-		p.hasSeveral = len(e.topics) > 1
+		p.hasSeveral, p.others = len(e.topics) > 1, e.topicsChangedBy(cure.Set[1:])
 		rewrite = func(peer string) []string { return e.forTopic(cure.Set, e.topics[peer]) }
 	} else if origin, _ := entryOf(cure.Set[0], "consumers", e.groups); origin != nil {
 		p.noun, p.Parts[0].Name, peers = groupNoun, origin.Name, e.affected.Groups
@@ -93,6 +93,17 @@ func (e *extender) extend(cure result.Cure) Proposal {
 		}
 	}
 	return p
+}
+
+// topicsChangedBy returns the topic of each flag that changes one.
+func (e *extender) topicsChangedBy(flags []string) []string {
+	var names []string
+	for _, flag := range flags {
+		if topic, _ := entryOf(flag, "topics", e.topics); topic != nil {
+			names = append(names, topic.Name)
+		}
+	}
+	return names
 }
 
 // forProducer rewrites flags for another producer and its topics. It returns nil if the first flag does

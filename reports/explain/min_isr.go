@@ -17,6 +17,11 @@ func lacksSpareReplica(topic *scenarios.Topic) bool {
 	return topic != nil && topic.ReplicationFactor > 1 && topic.EffectiveMinISR() == topic.ReplicationFactor
 }
 
+// isUnreplicated reports whether a topic has no follower that could replace a leader.
+func isUnreplicated(topic *scenarios.Topic) bool {
+	return topic != nil && topic.ReplicationFactor == 1
+}
+
 // noSpareReplicaWords explains the outage of a topic for which lacksSpareReplica is true.
 func noSpareReplicaWords(topic *scenarios.Topic, effect string) string {
 	relation := "equals min.insync.replicas"

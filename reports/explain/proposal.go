@@ -25,6 +25,8 @@ type Proposal struct {
 	noun string      // "producer", "topic" or "group"
 	// hasSeveral is true if the scenario has more than one of them, so that a description needs names.
 	hasSeveral bool
+	// others are the further topics that the flags of the first part change.
+	others []string
 }
 
 // A Part is the share of a Proposal that concerns one producer, topic or group.
@@ -75,6 +77,11 @@ func (p *Proposal) Cure() result.Cure {
 	var names, flags []string
 	for _, part := range p.Parts {
 		names, flags = append(names, part.Name), append(flags, part.Set...)
+	}
+	for _, name := range p.others {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
 	}
 	cure.Set = MergeFlags(flags)
 	headline := cure.Headline()

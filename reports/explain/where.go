@@ -63,6 +63,9 @@ func worst(set *result.Set, metric string) float64 {
 	return set.Greatest(m).Value
 }
 
+// Affects reports whether a metric that can be explained contributes to the metric of an objective.
+func Affects(metric, judged string) bool { return slices.Contains(behind(judged), metric) }
+
 // behind are the metrics that can be told of and decide another one.
 func behind(metric string) []string {
 	name, _ := result.SplitName(metric)

@@ -1,0 +1,27 @@
+package explain
+
+import (
+	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+func TestRetentionFixNamesEverythingThatItChanges(t *testing.T) {
+	t.Parallel()
+	spec, problems := scenarios.Parse("disk.yaml", []byte(`scenario: disk
+duration: 3 h
+cluster: {brokers: 3, hardware: {profile: m7g.xlarge, disk: 60 GB}}
+topics: [{name: orders, partitions: 24, replication_factor: 3}, {name: clicks, partitions: 24, replication_factor: 3}, {name: idle, partitions: 1, replication_factor: 3}]
+producers:
+  - {name: shop, topic: orders, rate: 4 MB/s, record_size: 2 KB}
+  - {name: web, topic: clicks, rate: 8 MB/s, record_size: 2 KB}
+`), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	proposals := Proposals(spec, Stall, AsCures(diskUsageOf(spec, 0).smallerLogs()), Affected{Topics: []string{"orders"}})
+	const want = "a retention.bytes that fits the disks, with a smaller segment.bytes, for topics clicks and orders"
+	if got := proposals[0].Cure(); got.Setting != want {
+		t.Errorf("the flags %v are described as %q, want %q", got.Set, got.Setting, want)
+	}
+}
