@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -19,25 +20,38 @@ type attribution struct {
 	// What the alerts did in the same run without the faults, by their identity.
 	fired map[string]bool
 	due   map[string]time.Duration // of those pending at its end: when they would fire
+
+	troubles *troubleFinder
+	reported map[string]string // the trouble that an alert reports without the faults, by its identity
 }
 
 // attribute evaluates the rules on the run without faults. It simulates that run only if there is a
 // fault and an alert to attribute to it.
 func (e *evaluation) attribute(ctx context.Context) (*attribution, error) {
 	t := &attribution{broken: e.exposition.Broken(), fired: map[string]bool{}, due: map[string]time.Duration{}}
+	t.troubles, t.reported = newTroubleFinder(e), map[string]string{}
 	active := map[string]bool{} // by rule name
 	for _, w := range e.works {
 		if len(w.active) > 0 || slices.ContainsFunc(w.streams, func(s *stream) bool { return len(s.episodes) > 0 }) {
 			active[w.Alert] = true
 		}
 	}
-	if _, faulted := e.exposition.FirstFault(); !faulted || len(active) == 0 || e.exposition.WithoutFaults == nil {
+	if len(active) == 0 {
+		return t, nil
+	}
+	if _, faulted := e.exposition.FirstFault(); !faulted {
+		t.troubles.all = findTroubles(e.exposition.Run)
+		return t, nil
+	}
+	t.troubles.all = findDiskTroubles(e.exposition.Run) // a disk stays full after the recovery from a fault
+	if e.exposition.WithoutFaults == nil {
 		return t, nil
 	}
 	run, err := e.exposition.WithoutFaults(ctx)
 	if err != nil {
 		return nil, err
 	}
+	t.troubles.all = append(findTroubles(run), t.troubles.all...)
 	control := e.begin(newStore(run, scrape.Epoch, scrape.Past))
 	control.works = slices.DeleteFunc(control.works, func(w *work) bool { return !w.read && !active[w.Alert] })
 	if err := control.run(ctx); err != nil {
@@ -54,14 +68,34 @@ func (t *attribution) note(w *work) {
 	for _, s := range w.streams {
 		for _, x := range s.episodes {
 			t.fired[x.alert.identity] = true
+			t.noteTrouble(w, x.alert, x.pending, x.to)
 		}
 	}
 	for _, a := range w.active {
 		due := w.since(a.since + w.holds())
+		t.noteTrouble(w, a, a.since, a.since+w.holds())
 		if earlier, ok := t.due[a.identity]; !ok || due < earlier {
 			t.due[a.identity] = due
 		}
 	}
+}
+
+func (t *attribution) noteTrouble(w *work, a *alert, from, to int) {
+	if t.reported[a.identity] == "" {
+		t.reported[a.identity] = t.troubles.find(w, a, from, to)
+	}
+}
+
+// classify returns the cause of an episode. A firing that the faults did not cause is a false
+// alarm unless it reports other trouble.
+func (t *attribution) classify(w *work, x episode) (cause result.AlertCause, trouble string) {
+	if cause = t.cause(w, x.alert, x.pending, x.from); !cause.IsFalseAlarm() {
+		return cause, ""
+	}
+	if trouble = cmp.Or(t.troubles.find(w, x.alert, x.pending, x.to), t.reported[x.alert.identity]); trouble != "" {
+		return result.ScenarioTrouble, trouble
+	}
+	return cause, ""
 }
 
 // cause classifies an alert that became pending at one evaluation and fires at another. A fault caused

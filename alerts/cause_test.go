@@ -105,7 +105,7 @@ func TestFiringsAreAttributedByInstance(t *testing.T) {
 		var got []string
 		for _, a := range result.ByName(x.set.Alerts) {
 			line := fmt.Sprintf("%s caught=%d due=%d", a.Rule, a.Caught(), len(result.Observed(a.Due)))
-			for _, cause := range append(result.FalseAlarmCauses(), result.CausedByFault) {
+			for _, cause := range append(result.FalseAlarmCauses(), result.ScenarioTrouble, result.CausedByFault) {
 				for _, name := range a.InstanceNames(cause) {
 					name, _, _ = strings.Cut(name, ",lag=")
 					line += fmt.Sprintf(" %s:%s", name, cause)
@@ -117,10 +117,10 @@ func TestFiringsAreAttributedByInstance(t *testing.T) {
 			got = append(got, fmt.Sprint(o.Expression, " fails: ", o.Verdict == result.Fail))
 		}
 		if diff := cmp.Diff([]string{
-			"AfterTheFault caught=1 due=0 consumergroup=slow:fires_without_fault consumergroup=hit:fault",
-			"Merged caught=1 due=0 owner=slow:fires_without_fault owner=hit:fault",
-			"OneStream caught=1 due=0 owner=slow:fires_without_fault owner=hit:fault",
-			"ValueInLabel caught=0 due=0 consumergroup=slow:fires_without_fault",
+			"AfterTheFault caught=1 due=0 consumergroup=slow:scenario_trouble consumergroup=hit:fault",
+			"Merged caught=1 due=0 owner=slow:scenario_trouble owner=hit:fault",
+			"OneStream caught=1 due=0 owner=slow:scenario_trouble owner=hit:fault",
+			"ValueInLabel caught=0 due=0 consumergroup=slow:scenario_trouble",
 			"PendingBefore caught=0 due=0 consumergroup=hit:pending_before_fault",
 			"PendingAtTheEnd caught=0 due=0",
 			"alert(Merged{owner=slow}) < 5 min fails: true",

@@ -66,9 +66,11 @@ func (w *work) reportFirings(ctx context.Context, a *result.Alert, s *stream, t 
 	first, _ := w.exposition.FirstFault()
 	shown, falseUntil := s.episodes[0], -2 // the last evaluation of the false alarms so far
 	for _, x := range s.episodes {
-		cause := t.cause(w, x.alert, x.pending, x.from)
+		cause, trouble := t.classify(w, x)
 		if !slices.ContainsFunc(a.Instances, func(i result.AlertInstance) bool { return i.Cause == cause }) {
-			a.Instances = append(a.Instances, w.instance(x.alert, cause))
+			instance := w.instance(x.alert, cause)
+			instance.Trouble = trouble
+			a.Instances = append(a.Instances, instance)
 		}
 		switch {
 		case cause.IsFalseAlarm():
@@ -79,7 +81,7 @@ func (w *work) reportFirings(ctx context.Context, a *result.Alert, s *stream, t 
 				a.FalseTime += result.Figure(time.Duration(w.lasted(max(x.from, falseUntil+1), x.to+1)).Seconds())
 				falseUntil = x.to
 			}
-		case math.IsNaN(a.Times[0]):
+		case cause == result.CausedByFault && math.IsNaN(a.Times[0]):
 			a.Times[0], shown = (w.since(x.from) - first).Seconds(), x
 		}
 	}

@@ -32,7 +32,7 @@ func newControl(spec *scenarios.Spec, model string, options Options) control {
 		var scrapes *scrape.Run
 		newRunner, err := prepare()
 		if err == nil {
-			_, scrapes, err = newRunner().Scraped(ctx, number)
+			_, scrapes, err = runScraped(ctx, newRunner(), number)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("the run without faults, which alerts are compared with: %w", err)

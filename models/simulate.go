@@ -169,7 +169,7 @@ func watched(r runner, faultless control, options *Options) func(context.Context
 		return r.Run
 	}
 	return func(ctx context.Context, number int) (result.Replication, error) {
-		out, scrapes, err := r.Scraped(ctx, number)
+		out, scrapes, err := runScraped(ctx, r, number)
 		if err == nil {
 			scrapes.WithoutFaults = func(ctx context.Context) (*scrape.Run, error) { return faultless(ctx, number) }
 			out.Alerts, err = options.Alerts(ctx, scrapes)

@@ -172,7 +172,7 @@ func (d *Drill) live(ctx context.Context, what string, first int, see func(day i
 			return fmt.Errorf("a healthy day: %w", err)
 		}
 		seen := *runs[0].Spec
-		seen.Faults, runs[0].Spec = nil, &seen
+		seen.Faults, runs[0].Spec, runs[0].HasMaintenance = nil, &seen, true
 		return see(day, runs[0])
 	})
 }

@@ -48,7 +48,7 @@ func (j *judgement) alert() answer {
 // inTime judges whether an alert fires soon enough after the first fault of every run that has one.
 func (j *judgement) inTime(a *result.Alert) answer {
 	if a.Faulted == 0 {
-		return answer{words: "nothing breaks, so there is no time to count from"}
+		return answer{words: "no fault is injected, so there is no time to count from"}
 	}
 	soon := func(after float64) bool { return holds(after, j.objective.Op, j.objective.Value) }
 	late, cut := a.Faulted, 0
@@ -65,8 +65,8 @@ func (j *judgement) inTime(a *result.Alert) answer {
 	e := result.Estimate{Value: float64(a.After.Max), CI95: result.NoInterval(), Replications: a.Faulted}
 	runs := result.Counted(a.Faulted, "run")
 	switch silent := a.Faulted - a.Caught() - cut; {
-	case silent > 0 && a.False > 0:
-		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("the fault did not set it off in %d of %s; %s", silent, runs, describeFalseAlarm(a))}
+	case silent > 0 && (a.False > 0 || a.DescribeTrouble() != ""):
+		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("the fault did not set it off in %d of %s; %s", silent, runs, describeUncredited(a))}
 	case silent > 0 && a.Error != "":
 		return answer{verdict: result.Fail, estimate: e, words: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", silent, runs, a.Error)}
 	case silent > 0:
@@ -79,8 +79,11 @@ func (j *judgement) inTime(a *result.Alert) answer {
 	return j.held(e, result.EnoughToRank)
 }
 
-// describeFalseAlarm names an instance that fired without being credited, and the reason.
-func describeFalseAlarm(a *result.Alert) string {
+// describeUncredited names an instance that fired without being credited, and the reason.
+func describeUncredited(a *result.Alert) string {
+	if names := a.InstanceNames(result.ScenarioTrouble); len(names) > 0 {
+		return a.InstanceTitle(names[0]) + " " + a.DescribeTrouble()
+	}
 	for _, cause := range result.FalseAlarmCauses() {
 		if names := a.InstanceNames(cause); len(names) > 0 {
 			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.Reason()

@@ -33,6 +33,8 @@ type Rule struct {
 	Error   string   `json:"error,omitempty"`
 
 	Nearest map[string][]string `json:"nearest,omitempty"` // the most similar series, by selector of Unknown
+	// Trouble is a predicate that names real trouble which the rule reports on days without a failure.
+	Trouble string `json:"trouble,omitempty"`
 }
 
 // A Failure is one kind, and what rules made of it.
@@ -61,7 +63,7 @@ func (q *Quality) Judge(healthy []result.Alert, seconds float64) {
 	for _, a := range result.ByName(healthy) {
 		q.Rules = append(q.Rules, Rule{
 			Name: a.Rule, False: float64(a.False) * Month / float64(q.Days), Always: float64(a.FalseTime) > seconds/2, Unknown: a.Unknown, Blind: a.Blind, Error: a.Error,
-			Nearest: a.Nearest,
+			Nearest: a.Nearest, Trouble: a.DescribeTrouble(),
 		})
 	}
 }

@@ -32,6 +32,9 @@ func alertsInWords(set *result.Set) (all []statement) {
 		if words := firedInWords(&fired[i], faultAsCause(&set.About, i == 0)); words != "" {
 			say(normal, words)
 		}
+		if words := fired[i].DescribeTrouble(); words != "" {
+			say(normal, withInstances(&fired[i], result.ScenarioTrouble, words, mostInstances))
+		}
 		for _, words := range describeFalseAlarms(&fired[i], mostInstances) {
 			say(unsure, words)
 		}
@@ -61,14 +64,17 @@ func alertsInWords(set *result.Set) (all []statement) {
 }
 
 func isOnlyFalse(a result.Alert) bool {
-	return a.False > 0 && a.Caught() == 0 && len(result.Observed(a.Due)) == 0
+	return a.False > 0 && a.Caught() == 0 && len(result.Observed(a.Due)) == 0 && a.DescribeTrouble() == ""
 }
 
-// soonness orders alerts: those that a fault set off, then false ones, then pending ones.
+// soonness orders alerts: those that a fault set off, then those that report other trouble, then false
+// ones, then pending ones.
 func soonness(a *result.Alert) float64 {
 	switch {
 	case a.After.P50.Known():
 		return float64(a.After.P50)
+	case a.DescribeTrouble() != "":
+		return math.MaxFloat64 / 2
 	case a.Fired > 0:
 		return math.MaxFloat64
 	}
@@ -161,6 +167,9 @@ func describeInstances(alerts []result.Alert) (sentences []string) {
 		}
 		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool { return name != a.Stream }) {
 			sentences = append(sentences, withInstances(a, result.CausedByFault, "detected the fault", mostInstancesInFull))
+		}
+		if words := a.DescribeTrouble(); words != "" {
+			sentences = append(sentences, withInstances(a, result.ScenarioTrouble, words, mostInstancesInFull))
 		}
 		sentences = append(sentences, describeFalseAlarms(a, mostInstancesInFull)...)
 	}
@@ -305,7 +314,7 @@ func (p *page) alerts() {
 func alertSection(p *page) section {
 	blocks := []block{{table: alertsTable(p.set.Alerts)}}
 	if len(p.set.Alerts) > 0 {
-		blocks = append(blocks, marked("", faint, "Times count from the start of the first fault. False: firings that no fault caused, in all runs."))
+		blocks = append(blocks, marked("", faint, "Times count from the start of the first fault. False: firings without a fault or other trouble, in all runs."))
 	}
 	for _, words := range describeInstances(p.set.Alerts) {
 		blocks = append(blocks, marked("", normal, words))
@@ -345,6 +354,8 @@ func alertCell(a *result.Alert) string {
 		if words = clockTime(float64(a.After.P50)); n < a.Faulted {
 			words += fmt.Sprintf(" in %d of %d", n, a.Faulted)
 		}
+	case a.DescribeTrouble() != "":
+		words = "fires without a fault"
 	case a.False > 0:
 		return fmt.Sprintf("%d false", a.False)
 	case len(result.Observed(a.Due)) > 0:

@@ -38,8 +38,11 @@ func Quality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
 	}
 	var rules []result.Alert
 	for i, r := range q.Rules {
-		if rules = append(rules, result.Alert{Rule: r.Name, Unknown: r.Unknown, Nearest: r.Nearest, Blind: r.Blind, Error: r.Error}); !r.Blind && r.Error == "" && !q.Tells(i) && r.False == 0 {
+		if rules = append(rules, result.Alert{Rule: r.Name, Unknown: r.Unknown, Nearest: r.Nearest, Blind: r.Blind, Error: r.Error}); !r.Blind && r.Error == "" && !q.Tells(i) && r.False == 0 && r.Trouble == "" {
 			idle = append(idle, r.Name)
+		}
+		if r.Trouble != "" {
+			note("Real trouble", unsure, r.Name+" "+r.Trouble)
 		}
 	}
 	note("Never fire", normal, someOf(idle, math.MaxInt))

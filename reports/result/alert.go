@@ -16,7 +16,7 @@ type Alert struct {
 	Runs    int               `json:"runs"`
 	Fired   int               `json:"fired"` // runs in which it did
 	After   AlertTimes        `json:"after"`
-	False   int               `json:"false"`             // false alarms: firings that no fault caused, in all runs
+	False   int               `json:"false"`             // false alarms: firings without a fault or other trouble, in all runs
 	Unknown []string          `json:"unknown,omitempty"` // its selectors that match no series
 	// Blind is that it says nothing about the cluster without those.
 	Blind       bool              `json:"blind,omitempty"`

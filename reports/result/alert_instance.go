@@ -9,10 +9,11 @@ import (
 // An AlertCause is the reason why an alert instance fired.
 type AlertCause string
 
-// The causes of a firing. All but the first two are false alarms.
+// The causes of a firing. All but the first three are false alarms.
 const (
 	CausedByFault      AlertCause = "fault"
-	PendingAfterFault  AlertCause = "still_pending" // the fault made it pending, and the load ended first
+	PendingAfterFault  AlertCause = "still_pending"    // the fault made it pending, and the load ended first
+	ScenarioTrouble    AlertCause = "scenario_trouble" // real trouble that no injected fault caused
 	FiresWithoutFault  AlertCause = "fires_without_fault"
 	PendingBeforeFault AlertCause = "pending_before_fault"
 	NothingBroken      AlertCause = "nothing_broken"
@@ -27,6 +28,8 @@ type AlertInstance struct {
 	Name  string     `json:"name"`
 	Cause AlertCause `json:"cause"`
 	Runs  int        `json:"runs"`
+	// Trouble describes the problem of the run, as a clause, if Cause is ScenarioTrouble.
+	Trouble string `json:"trouble,omitempty"`
 }
 
 // FalseAlarmCauses returns the causes of false alarms, the most informative first.
@@ -34,8 +37,8 @@ func FalseAlarmCauses() []AlertCause {
 	return []AlertCause{FiresWithoutFault, PendingBeforeFault, NothingBroken}
 }
 
-// IsFalseAlarm reports whether the faults are not the cause.
-func (c AlertCause) IsFalseAlarm() bool { return c != CausedByFault && c != PendingAfterFault }
+// IsFalseAlarm reports whether neither a fault nor other trouble is the cause.
+func (c AlertCause) IsFalseAlarm() bool { return slices.Contains(FalseAlarmCauses(), c) }
 
 // Reason explains a false alarm, as a clause.
 func (c AlertCause) Reason() string {
@@ -46,9 +49,25 @@ func (c AlertCause) Reason() string {
 		return "it was already pending before the fault"
 	case NothingBroken:
 		return "it fired while nothing was broken"
-	case CausedByFault, PendingAfterFault:
+	case CausedByFault, PendingAfterFault, ScenarioTrouble:
 	}
 	return ""
+}
+
+// DescribeTrouble returns a predicate that names the trouble which the alert reported without an
+// injected fault, or "" if it reported none.
+func (a *Alert) DescribeTrouble() string {
+	const most = 3
+	var troubles []string
+	for _, x := range a.Instances {
+		if x.Cause == ScenarioTrouble && len(troubles) < most && !slices.Contains(troubles, x.Trouble) {
+			troubles = append(troubles, x.Trouble)
+		}
+	}
+	if len(troubles) == 0 {
+		return ""
+	}
+	return "fires without any injected fault, in a run where " + strings.Join(troubles, " and ")
 }
 
 // InstanceNames returns the distinct names of the instances with a cause, the most frequent first.

@@ -72,6 +72,12 @@ type Run struct {
 	// WithoutFaults simulates the same replication without its faults. It may be nil.
 	WithoutFaults func(context.Context) (*Run, error)
 
+	DiskFull   time.Duration // when the first disk was full; 0 if none was
+	Overloaded bool          // some broker had more load than it could handle
+	Dropped    bool          // producers dropped records or gave up on them
+	// HasMaintenance is true if the run has deploys and restarts that Spec.Faults does not list.
+	HasMaintenance bool
+
 	internal []internalTopic
 }
 

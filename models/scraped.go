@@ -1,0 +1,46 @@
+package models
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/result/scrape"
+)
+
+// runScraped runs a replication, and adds to its scrapes the trouble that its results show.
+func runScraped(ctx context.Context, r runner, number int) (result.Replication, *scrape.Run, error) {
+	out, run, err := r.Scraped(ctx, number)
+	if err != nil {
+		return out, run, err
+	}
+	for i := range out.Observations {
+		switch o := &out.Observations[i]; {
+		case !o.Observed:
+		case o.Name == "disk.full.after":
+			run.DiskFull = max(time.Duration(o.Value*float64(time.Second)), 1)
+		case o.Name == "records.lost.buffer", o.Name == "records.lost.expired":
+			run.Dropped = run.Dropped || o.Value > 0
+		}
+	}
+	run.Overloaded = slices.ContainsFunc(out.Warnings, result.IsOverload) ||
+		slices.ContainsFunc(run.Nodes, func(n scrape.Node) bool { return hasBusyThreads(&n, run.Count) })
+	return out, run, nil
+}
+
+// hasBusyThreads reports whether a broker's I/O or network threads had too little idle time in two
+// consecutive samples of a run's scrapes.
+func hasBusyThreads(n *scrape.Node, scrapes int) bool {
+	const leastIdle = 0.3 // Kafka's documentation, "Monitoring": both idle ratios are "ideally > 0.3"
+	const samples = 100
+	wasBusy := false
+	for k := 1; n.Broker && k < scrapes; k += 1 + scrapes/samples {
+		isBusy := n.Up.At(k) == 1 && (n.HandlersIdle.At(k) < leastIdle || n.NetworkIdle.At(k) < leastIdle)
+		if isBusy && wasBusy {
+			return true
+		}
+		wasBusy = isBusy
+	}
+	return false
+}
