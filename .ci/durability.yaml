@@ -16,6 +16,7 @@ scenarios:
   - "producer playback: records keep their order in a partition, whatever is sent again"
   - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group viewing-history: a partition without a committed offset is read from its beginning"
+  - "topic events: records are retained for 7 days"
   figures:
     records.generated: "48,103"
     records.lost.buffer: "6,898"
@@ -133,6 +134,7 @@ scenarios:
   - "producer playback: records keep their order in a partition, whatever is sent again"
   - "group recommendations: when a member dies the records that it has taken and not processed are skipped"
   - "group recommendations: a partition without a committed offset is read from its beginning"
+  - "topic events: records are retained for 7 days"
   figures:
     records.generated: "18,001"
     records.lost.skipped: "17.57"
@@ -243,6 +245,7 @@ scenarios:
   - "producer shop: records keep their order in a partition, whatever is sent again"
   - "group billing, group mailer: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group billing, group mailer: a partition without a committed offset is read from its beginning"
+  - "topic orders, topic invoices: records are retained for 7 days"
   figures:
     records.generated: "6,766"
     records.duplicated.consumed: "126.4"
@@ -321,6 +324,7 @@ scenarios:
   - "group mailer: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group billing: when a member dies nobody sees what it had written since its last commit, and that is done again: nothing is skipped or there twice"
   - "group billing, group mailer: a partition without a committed offset is read from its beginning"
+  - "topic orders, topic invoices: records are retained for 7 days"
   figures:
     records.generated: "6,766"
     durability.acked: "100 %"
@@ -409,6 +413,7 @@ scenarios:
   - "producer orders: no retry writes a record twice"
   - "producer views: a record that is sent again may come behind later ones"
   - "producer orders: records keep their order in a partition, whatever is sent again"
+  - "topic orders, topic views: records are retained for 7 days"
   figures:
     records.generated: "23,970"
     records.lost.acked: "0.15"
@@ -489,6 +494,7 @@ scenarios:
   - "topic archive: while one replica has not crashed, nobody is elected who lacks committed records"
   - "producer archive: no retry writes a record twice"
   - "producer archive: records keep their order in a partition, whatever is sent again"
+  - "topic archive: records are retained for 7 days"
   figures:
     records.generated: "630,720,000,000"
     records.lost.acked: "285.7"
@@ -556,9 +562,10 @@ scenarios:
   - "producer apps: a record that is sent again may come behind later ones"
   - "group router: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group router: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "topic events: records are retained for 7 days"
   figures:
     records.generated: "6,307,200,000,000"
-    records.lost.acked: "783,449"
+    records.lost.acked: "783,450"
     records.lost.expired: "2,560"
     durability.acked: "99.999988 %"
     durability.end_to_end: "99.999988 %"
@@ -628,6 +635,7 @@ scenarios:
   - "topic ledger: while one replica has not crashed, nobody is elected who lacks committed records"
   - "producer postings: no retry writes a record twice"
   - "producer postings: records keep their order in a partition, whatever is sent again"
+  - "topic ledger: records are retained for 7 days"
   figures:
     records.generated: "15,970"
     records.lost.acked: "4,561"
@@ -748,6 +756,7 @@ scenarios:
   - "producer orders: records keep their order in a partition, whatever is sent again"
   - "group readers: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group readers: a partition without a committed offset is read from its beginning"
+  - "topic views, topic orders: records are retained for 7 days"
   figures:
     records.generated: "40,456"
     records.lost.acked: "3,141"
@@ -887,6 +896,7 @@ scenarios:
   - "producer orders: records keep their order in a partition, whatever is sent again"
   - "group billing: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group billing: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
     records.lost.buffer: "700.6"
@@ -960,6 +970,7 @@ scenarios:
   - "producer publishers: records keep their order in a partition, whatever is sent again"
   - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group viewing-history: a partition without a committed offset is read from its beginning"
+  - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "75,894"
     records.lost.expired: "1,911"
@@ -1102,6 +1113,7 @@ scenarios:
   - "producer publishers: a record that is sent again may come behind later ones"
   - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group viewing-history: a partition without a committed offset is read from its beginning"
+  - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "75,894"
     durability.acked: "100 %"
@@ -1236,6 +1248,7 @@ scenarios:
   - "producer playback: records keep their order in a partition, whatever is sent again"
   - "group recommendations: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group recommendations: a partition without a committed offset is read from its beginning"
+  - "topic events: records are retained for 20 s"
   figures:
     records.generated: "24,084"
     records.lost.retention: "7,846"
@@ -1346,6 +1359,7 @@ scenarios:
   - "producer payments: records keep their order in a partition, whatever is sent again"
   - "group ledger, group ledger-standby: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group ledger, group ledger-standby: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
     records.lost.buffer: "37,430"
@@ -1427,6 +1441,7 @@ scenarios:
   - "producer orders: records keep their order in a partition, whatever is sent again"
   - "group readers: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group readers: a partition without a committed offset is read from its beginning"
+  - "topic orders, topic views: records are retained for 7 days"
   figures:
     records.generated: "35,956"
     durability.acked: "100 %"
@@ -1559,15 +1574,16 @@ scenarios:
   - "producer playback: a record that is sent again may come behind later ones"
   - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group viewing-history: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.acked: "603,912"
-    records.lost.expired: "355.2"
+    records.lost.acked: "603,896"
+    records.lost.expired: "753.4"
     durability.acked: "99.9999968 %"
     durability.end_to_end: "99.9999968 %"
-    produce.availability: "99.999917 %"
+    produce.availability: "99.999916 %"
     produce.stall: "31.36 s"
-    consumers.time: "15,137,280,452 member-s"
+    consumers.time: "15,137,280,453 member-s"
   text: |
     # Question: How many nines does a year have?
     #
@@ -1644,14 +1660,15 @@ scenarios:
   - "producer playback: records keep their order in a partition, whatever is sent again"
   - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group viewing-history: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "101,737"
-    records.lost.expired: "32,887"
+    records.lost.buffer: "75,279"
+    records.lost.expired: "27,821"
     durability.acked: "100 %"
-    durability.end_to_end: "99.99999929 %"
-    produce.availability: "99.99926 %"
-    produce.stall: "65.01 s"
+    durability.end_to_end: "99.99999946 %"
+    produce.availability: "99.99928 %"
+    produce.stall: "59.51 s"
     consumers.time: "15,137,280,000 member-s"
   text: |
     # Question: How many nines does a year have?
@@ -1675,7 +1692,7 @@ scenarios:
     #
     # Try
     #   * kafkasim compare viewing-history-year viewing-history-year-acks-all
-    #   * --set producers.playback.keys.count=1000000   (records must wait for their partition)
+    #   * --set producers.playback.partitioner=default   (records also go to partitions that lack replicas)
     #   * --set topics.playback.config.min.insync.replicas=1   (writes go on with one copy)
     scenario: viewing-history-year-acks-all
     description: The same year with acks=all. Nothing acknowledged is lost, and producers write around partitions that lack replicas.
@@ -1731,6 +1748,7 @@ scenarios:
   - "producer orders: records keep their order in a partition, whatever is sent again"
   - "group billing: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
   - "group billing: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "3,784,320,000,000"
     durability.acked: "100 %"
