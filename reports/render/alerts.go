@@ -29,15 +29,7 @@ func alertsInWords(set *result.Set) (all []statement) {
 	}
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(soonness(&a), soonness(&b)) })
 	for i := range fired[:min(len(fired), mostAlerts)] {
-		if words := firedInWords(&fired[i], faultAsCause(&set.About, i == 0)); words != "" {
-			say(normal, words)
-		}
-		if words := fired[i].DescribeTrouble(); words != "" {
-			say(normal, withInstances(&fired[i], result.ScenarioTrouble, words, mostInstances))
-		}
-		for _, words := range describeFalseAlarms(&fired[i], mostInstances) {
-			say(unsure, words)
-		}
+		all = append(all, describeFiring(&fired[i], faultAsCause(&set.About, i == 0))...)
 	}
 	others := fired[min(len(fired), mostAlerts):]
 	if credited := slices.DeleteFunc(slices.Clone(others), isOnlyFalse); len(credited) > 0 {
@@ -59,6 +51,20 @@ func alertsInWords(set *result.Set) (all []statement) {
 	}
 	for _, words := range unjudged(result.ByName(set.Alerts)) {
 		say(unsure, words)
+	}
+	return all
+}
+
+// describeFiring says when an alert fired for the fault, for other trouble, and without a reason.
+func describeFiring(a *result.Alert, fault string) (all []statement) {
+	if words := firedInWords(a, fault); words != "" {
+		all = append(all, statement{"Alerts", words, normal})
+	}
+	if words := a.DescribeTrouble(); words != "" {
+		all = append(all, statement{"Alerts", withInstances(a, result.ScenarioTrouble, words, mostInstances), normal})
+	}
+	for _, words := range describeFalseAlarms(a, mostInstances) {
+		all = append(all, statement{"Alerts", words, unsure})
 	}
 	return all
 }
