@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -86,6 +87,25 @@ func TestSettingsOverYearsAreWeighed(t *testing.T) {
 	for width, s := range seen(t, chromium, page) {
 		if s.Figures != 1 || len(s.Found) > 0 {
 			t.Errorf("a window of %d shows %d figures; %v", width, s.Figures, s.Found)
+		}
+	}
+}
+
+// With min.insync.replicas=2, two replicas meet the objectives too, but every broker failure then stops writes.
+func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
+	effort.Long(t, "TestRecommendation in reports/compare/vary")
+	t.Parallel()
+	got := execute(models.Simulate, "compare", filepath.Join("testdata", "orders-over-a-year.yaml"), "--years", "1", "--quiet",
+		"--vary", "producers.checkout.config.acks=1,all", "--vary", "topics.orders.replication_factor=2,3")
+	text := strings.Join(strings.Fields(got.stdout), " ")
+	for _, want := range []string{
+		"Recommended: acks all, RF 3. It meets all objectives and costs about $",
+		"but its longest write stall is",
+		"The option acks all, RF 2 also passes and costs $",
+		"with acks all, RF 2: the replication factor of orders equals min.insync.replicas",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the output lacks %q:\n%s%s", want, got.stdout, got.stderr)
 		}
 	}
 }

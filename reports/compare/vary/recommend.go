@@ -111,8 +111,15 @@ func (t *Table) recommendation() string {
 	if run.Price > 0 {
 		words += " and costs about " + dollars(run.Price) + " per month"
 	}
+	if stall := greatest("produce.stall", "").of(run); stall >= longStall {
+		return words + ", but its longest write stall is " + result.Quantity(stall, "s") + "."
+	}
 	return words + "."
 }
+
+// longStall is the write stall, in seconds, that a recommendation mentions even if no passing option avoids it. It is
+// the default of delivery.timeout.ms, after which a Java producer gives records up.
+const longStall = 120
 
 // tradeOffs compares the recommended row with the other rows that pass: why an earlier or cheaper one is not
 // recommended, and where the recommended row is far worse than another.
