@@ -123,7 +123,7 @@ type store struct {
 	families        []scrape.Family
 	aliases         []scrape.Family
 	recorded        map[string][]*rule   // recording rules, by the name that they write
-	scraped         map[string][]*series // by metric name, as far as somebody has asked
+	scraped         map[string][]*series // by metric name; filled when a rule first selects it
 	matched         map[string][]*series // of them, by selector
 	written         []*series
 	postings        map[labels.Label][]*series // the written series that have a label

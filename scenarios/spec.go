@@ -121,6 +121,12 @@ func (t *Topic) EffectiveMinISR() int {
 	return EffectiveMinISR(t.Config.MinInsyncReplicas, t.ReplicationFactor)
 }
 
+// LacksSpareReplica reports whether a replicated topic falls below min.insync.replicas when any one replica is down.
+// It is false for a nil topic.
+func (t *Topic) LacksSpareReplica() bool {
+	return t != nil && t.ReplicationFactor > 1 && t.EffectiveMinISR() == t.ReplicationFactor
+}
+
 // Client is whose defaults and habits a client has.
 type Client uint8
 

@@ -225,7 +225,7 @@ func (s *session) watch(spec *scenarios.Spec, quiet bool) progress {
 // draw writes the result as a person reads it.
 func (s *session) draw(to io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
-	quiet := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // no broker breaks, and nobody decides anything
+	quiet := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // no broker fault, scaling decision or diagnosis
 	if set.Origin == result.Simulated && !quiet {
 		options.More += " Root cause, step by step: kafkasim run --explain."
 	}

@@ -30,7 +30,7 @@ type Lab struct {
 }
 
 const (
-	// worthAdvice is the share by which a change must reduce the metric. Nobody changes a cluster for less.
+	// worthAdvice is the share by which a change must reduce the metric to be worth making.
 	worthAdvice = 0.1
 	// farLarger is the factor by which one loss must exceed another to take precedence over it.
 	farLarger = 10

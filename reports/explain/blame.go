@@ -24,7 +24,7 @@ func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Dura
 	switch most := max(w.leaderless, w.refused, w.froze, w.crashed, w.stopped, w.follower(), w.cut); {
 	case w.controller > (to-from)/2 && t.Spec.Clusters[0].Voters() < wholeReplication:
 		class = "no controller"
-	case lacksSpareReplica(t.topicOf(p)) && w.refused > 0 && 4*w.refused >= most: // the failover before it is only the beginning
+	case t.topicOf(p).LacksSpareReplica() && w.refused > 0 && 4*w.refused >= most: // the failover before it is only the beginning
 		class = t.blameMinISR(p)
 	case most == 0:
 		class = t.blameHealthy(p, producer, &w, window{from, to})
@@ -327,7 +327,7 @@ func (t *teller) blameMinISR(p int32) string {
 		t.cure(fmt.Sprintf("min.insync.replicas=%d", least-1), "an acknowledged record may then be on so few brokers, and is lost with them",
 			topicSetting(topic, "min.insync.replicas", least-1))
 	}
-	if lacksSpareReplica(topic) {
+	if topic.LacksSpareReplica() {
 		t.told.Why = noSpareReplicaWords(topic, writesRejected)
 	}
 	return classMinISR

@@ -184,7 +184,7 @@ func (t *teller) blameCoordinator(w *wait, group int32) string {
 
 // blameUnreadable explains a wait during which the ISR was too small for the high watermark to move.
 func (t *teller) blameUnreadable(w *wait, b *weight) string {
-	if topic := t.topicOf(w.partition); lacksSpareReplica(topic) {
+	if topic := t.topicOf(w.partition); topic.LacksSpareReplica() {
 		t.told.Why = noSpareReplicaWords(topic, readsBlocked)
 		return classMinISR
 	}

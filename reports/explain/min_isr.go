@@ -12,17 +12,12 @@ import (
 // classMinISR is a partition with fewer in-sync replicas than min.insync.replicas.
 const classMinISR = "too small an ISR"
 
-// lacksSpareReplica reports whether a replicated topic falls below min.insync.replicas when any one replica is down.
-func lacksSpareReplica(topic *scenarios.Topic) bool {
-	return topic != nil && topic.ReplicationFactor > 1 && topic.EffectiveMinISR() == topic.ReplicationFactor
-}
-
 // isUnreplicated reports whether a topic has no follower that could replace a leader.
 func isUnreplicated(topic *scenarios.Topic) bool {
 	return topic != nil && topic.ReplicationFactor == 1
 }
 
-// noSpareReplicaWords explains the outage of a topic for which lacksSpareReplica is true.
+// noSpareReplicaWords explains the outage of a topic that lacks a spare replica.
 func noSpareReplicaWords(topic *scenarios.Topic, effect string) string {
 	relation := "equals min.insync.replicas"
 	if least := topic.Config.MinInsyncReplicas; least > topic.ReplicationFactor {
@@ -72,7 +67,7 @@ func (e *evidence) waitsForReplicas(topic *scenarios.Topic) bool {
 // replicas. It is 0 if the partitions were mostly without a leader.
 func (e *evidence) timeBelowMinISR(topic *scenarios.Topic) time.Duration {
 	below, leaderless := e.value(e.ofTopic("under_min_isr.time", topic)), e.value(e.ofTopic("leaderless.time", topic))
-	if below <= 2*leaderless && !lacksSpareReplica(topic) || below <= 1.1*leaderless {
+	if below <= 2*leaderless && !topic.LacksSpareReplica() || below <= 1.1*leaderless {
 		return 0
 	}
 	// A partition falls below the minimum after this many of its replicas have left the ISR.
@@ -84,7 +79,7 @@ func (e *evidence) timeBelowMinISR(topic *scenarios.Topic) time.Duration {
 // blameMinISR explains a metric by a topic's ISRs being below the minimum.
 func (e *evidence) blameMinISR(metric string, topic *scenarios.Topic, effect string) *Telling {
 	t := &teller{Story: &story.Story{Spec: e.spec}, told: Telling{Title: e.title(metric), Class: classMinISR, Rules: []Rule{minISRRule()}}}
-	if lacksSpareReplica(topic) {
+	if topic.LacksSpareReplica() {
 		t.told.Why = noSpareReplicaWords(topic, effect)
 	} else {
 		t.told.Why = fmt.Sprintf("several replicas of %s were down at once, and %s with fewer than min.insync.replicas (%d) in sync", topic.Name, effect, topic.EffectiveMinISR())

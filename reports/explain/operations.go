@@ -29,7 +29,8 @@ func (t *teller) isCopying(from, to time.Duration) bool {
 	return t.copying(from, to) >= 0 || t.catchingUp(from, to) != story.Nobody
 }
 
-// catchingUp returns a restarted broker that fetched a partition between two times while it was not in its ISR, or Nobody.
+// catchingUp returns a restarted broker that fetched a partition between two times while it was not in its ISR.
+// It returns story.Nobody if there is none.
 func (t *teller) catchingUp(from, to time.Duration) int32 {
 	checked := map[[2]int32]bool{}
 	for i := range t.Copies {

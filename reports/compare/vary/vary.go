@@ -181,7 +181,7 @@ func withoutSpareReplica(spec *scenarios.Spec) []string {
 		waitsForAll := func(p scenarios.Producer) bool {
 			return p.Config.Acks == scenarios.AcksAll && slices.Contains(p.Writes(), i)
 		}
-		if topic.ReplicationFactor > 1 && topic.ReplicationFactor == topic.EffectiveMinISR() && slices.ContainsFunc(spec.Producers, waitsForAll) {
+		if topic.LacksSpareReplica() && slices.ContainsFunc(spec.Producers, waitsForAll) {
 			names = append(names, topic.Name)
 		}
 	}

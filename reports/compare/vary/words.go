@@ -70,9 +70,10 @@ func (t *Table) Legend() []string {
 
 // Words give the recommendation with its trade-offs. For years, they also say what durability costs.
 func (t *Table) Words() string {
-	sentences := slices.Concat([]string{t.decision(), t.enough()}, t.tradeOffs())
+	overview, tradeOffs := []string{t.decision(), t.enough()}, t.tradeOffs()
+	sentences := slices.Concat(overview, tradeOffs)
 	if first := t.recommendation(); first != "" {
-		sentences = slices.Concat([]string{first}, t.tradeOffs(), []string{t.decision(), t.enough()})
+		sentences = slices.Concat([]string{first}, tradeOffs, overview)
 	}
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
@@ -114,11 +115,15 @@ func (t *Table) enough() string {
 	return words
 }
 
+func (t *Table) failsInAllRows(objective int) bool {
+	return !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Objectives[objective].Verdict != result.Fail.String() })
+}
+
 // failEverywhere names the objectives that no value meets.
 func (t *Table) failEverywhere() string {
 	var all []string
 	for k, o := range t.Rows[0].Objectives {
-		if !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Objectives[k].Verdict != result.Fail.String() }) {
+		if t.failsInAllRows(k) {
 			all = append(all, o.Expression)
 		}
 	}
@@ -132,7 +137,7 @@ func (t *Table) failEverywhere() string {
 // Of rows that come about equally near, it names the first.
 func (t *Table) closest() string {
 	for k := range t.Runs[0].Spec.Objectives {
-		if slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Objectives[k].Verdict != result.Fail.String() }) {
+		if !t.failsInAllRows(k) {
 			continue
 		}
 		gaps := make([]float64, len(t.Rows))
