@@ -117,7 +117,7 @@ linters:
         models:
           list-mode: original
           files: ["**/models/**/*.go", "!**/models/plan/catalogue.go", "!**/kafkatest/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/reports/result, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models/result, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum]
           deny: *noOutside
         catalogue:
           list-mode: original

@@ -55,7 +55,7 @@ dist: ## build archives for Linux, macOS and Windows with their checksums, in di
 	@version=$$(sed -n 's/^const version = "\(.*\)"$$/\1/p' cmd/kafkasim/version.go); \
 	for platform in $(PLATFORMS); do \
 		name=kafkasim-$$version-$${platform%/*}-$${platform#*/}; \
-		mkdir '$(DIST)'/$$name && tar cf - *.md docs models/kafka/README.md | tar xf - -C '$(DIST)'/$$name && \
+		mkdir '$(DIST)'/$$name && tar cf - *.md docs docs/kafka.md | tar xf - -C '$(DIST)'/$$name && \
 		CGO_ENABLED=0 GOOS=$${platform%/*} GOARCH=$${platform#*/} go build -trimpath -ldflags='-s -w' -o '$(DIST)'/$$name/ ./cmd/kafkasim && \
 		tar czf '$(DIST)'/$$name.tar.gz -C '$(DIST)' $$name && rm -r '$(DIST)'/$$name || exit 1; \
 	done

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // TestCommittedLagInADay: it is a time line of the whole group, whether its partitions have one each
@@ -53,7 +53,7 @@ func TestOverloadedDisksInADay(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	spec := caseOf(t, "disks-write-half")
-	for _, o := range check.Judge(simulateOn(t, spec, "flow", nil), spec) {
+	for _, o := range objectives.Judge(simulateOn(t, spec, "flow", nil), spec) {
 		if o.Verdict != result.NoData {
 			t.Errorf("%s: %v, want no data: %s", o.Expression, o.Verdict, o.Words)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // TestCaseDatabaseSlow: records begun after the recovery are fast again, however many a
@@ -40,7 +40,7 @@ func TestCasePartitionsAdded(t *testing.T) {
 		}
 		written, looked := told.End, told.End
 		for i := range told.Appends {
-			if a := &told.Appends[i]; a.Partition >= added && told.Batches[a.Batch].Producer != story.Nobody {
+			if a := &told.Appends[i]; a.Partition >= added && told.Batches[a.Batch].Producer != eventlog.Nobody {
 				written = min(written, a.At)
 			}
 		}
@@ -50,7 +50,7 @@ func TestCasePartitionsAdded(t *testing.T) {
 			}
 		}
 		for i := range told.Records {
-			if told.Records[i].End == story.LostSkipped {
+			if told.Records[i].End == eventlog.LostSkipped {
 				skipped++
 			}
 		}

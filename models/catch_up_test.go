@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // regressionMean is the mean of a metric in a regression scenario with overrides.
@@ -52,7 +52,7 @@ func TestUnfinishedWorkPassesNoObjective(t *testing.T) {
 	t.Parallel()
 	spec, set := runRegression(t, "unfinished-replacement", "objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
 	for i, want := range []result.Verdict{result.Fail, result.NoData} {
-		if got := check.Judge(set, spec)[i]; got.Verdict != want {
+		if got := objectives.Judge(set, spec)[i]; got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", got.Expression, got.Verdict, got.Words, want)
 		}
 	}

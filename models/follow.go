@@ -8,10 +8,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/years"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -21,12 +21,12 @@ var ErrNoIncident = errors.New("it breaks no broker, so there is no incident to 
 // Follow runs replication number (from 0) of spec once more, by itself, and writes
 // down what happens in it. Its result is the same as in Simulate. Of a day it is the first
 // incident that the replication drew.
-func Follow(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*story.Story, result.Replication, error) {
+func Follow(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*eventlog.Story, result.Replication, error) {
 	name, err := ChoosePlane(spec, options.Plane)
 	if err != nil {
 		return nil, result.Replication{}, err
 	}
-	played := &price.Replay{Spec: spec, Named: spec, Number: number}
+	played := &impact.Replay{Spec: spec, Named: spec, Number: number}
 	if name == "flow" {
 		if played, err = drawnBy(ctx, spec, options, number); err != nil {
 			return nil, result.Replication{}, err
@@ -39,7 +39,7 @@ func Follow(ctx context.Context, spec *scenarios.Spec, options Options, number i
 	return told, replication, err
 }
 
-func follow(ctx context.Context, played *price.Replay) (*story.Story, result.Replication, error) {
+func follow(ctx context.Context, played *impact.Replay) (*eventlog.Story, result.Replication, error) {
 	plane, err := batch.New(played.Spec)
 	if err != nil {
 		return nil, result.Replication{}, err
@@ -67,7 +67,7 @@ type YearStudy struct{ study *years.Study }
 
 // Follow looks into an incident of the kind that costs most of a metric, and says how often that kind
 // comes. There is no story where none costs anything.
-func (y *YearStudy) Follow(ctx context.Context, metric string) (*story.Story, Cause, error) {
+func (y *YearStudy) Follow(ctx context.Context, metric string) (*eventlog.Story, Cause, error) {
 	replay, err := y.study.Replay(ctx, metric)
 	if err != nil || replay == nil {
 		return nil, Cause{}, err
@@ -77,7 +77,7 @@ func (y *YearStudy) Follow(ctx context.Context, metric string) (*story.Story, Ca
 }
 
 // drawnBy is the incident that a run of a day took its times from.
-func drawnBy(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*price.Replay, error) {
+func drawnBy(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*impact.Replay, error) {
 	market := newMarket(spec, options)
 	drawn, err := flow.New(spec).NewRunner(market).Drawn(ctx, number)
 	switch {

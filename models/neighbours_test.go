@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/price"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // twoTenants write 400 KB/s each for two minutes, over two brokers. A full fetch has two whole batches.
@@ -38,7 +38,7 @@ type reckoning struct {
 // early, so that times are known to that.
 func TestNeighboursInSecondsAndDays(t *testing.T) {
 	const nodes = "{members: 2, start: 40 s}"
-	var stock price.Stock
+	var stock impact.Stock
 	for _, c := range []struct {
 		name string
 		sets []string
@@ -124,7 +124,7 @@ func TestNeighboursInSecondsAndDays(t *testing.T) {
 // second. Beside a backfill it reads from the disks, which give it no more than its 525 MB in 3 s.
 func TestBackfillEvictsOthers(t *testing.T) {
 	t.Parallel()
-	var stock price.Stock
+	var stock impact.Stock
 	for _, plane := range []string{"batch", "flow"} {
 		drain := func(sets ...string) float64 {
 			set, err := models.Simulate(t.Context(), embedded(t, "backfill", append(sets, "replications=1")...),
@@ -143,7 +143,7 @@ func TestBackfillEvictsOthers(t *testing.T) {
 // TestDaySaysWhatItLeavesOutOfQuotas: 10 requests a second to a broker take more than 0.01 % of a thread, and less than 1 %.
 func TestDaySaysWhatItLeavesOutOfQuotas(t *testing.T) {
 	t.Parallel()
-	var stock price.Stock
+	var stock impact.Stock
 	for percent, warns := range map[string]bool{"0.01": true, "1": false} {
 		set, err := models.Simulate(t.Context(), parsed(t, "neighbours", []byte(twoTenants), "consumers.g.config.request_percentage="+percent),
 			models.Options{Plane: "flow", Workers: 1, Version: "test", Incidents: fewIncidents, Stock: &stock})

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 func TestRecoveringReplicasPassNoUpperLimit(t *testing.T) {
@@ -37,7 +37,7 @@ objectives: [max(under_replicated.time) < 1 h]
 			set := simulateOn(t, spec, model, &stock)
 			all, _ := set.Metric("under_replicated.time")
 			warned := strings.Contains(strings.Join(set.Warnings, "\n"), "only a lower bound")
-			verdict := check.Judge(set, spec)[0]
+			verdict := objectives.Judge(set, spec)[0]
 			if (all.Unfinished.Runs == 1) != c.recovering || warned != c.recovering || strings.Contains(verdict.Words, "still out of sync") != c.recovering {
 				t.Errorf("%s, %s: unfinished %+v, warnings %q, verdict %q", model, c.fault, all.Unfinished, set.Warnings, verdict.Words)
 			}
@@ -55,7 +55,7 @@ func TestEndlessReplacement(t *testing.T) {
 	if m, _ := set.Metric("under_replicated.time"); !(set.Greatest(m).Value < 263000) {
 		t.Errorf("under_replicated.time is %.0f s, want about 259,200 s", set.Greatest(m).Value)
 	}
-	for _, got := range check.Judge(set, spec) {
+	for _, got := range objectives.Judge(set, spec) {
 		if got.Verdict == result.Pass || !strings.Contains(got.Words, "raise the throttle") {
 			t.Errorf("%s: %s (%s)", got.Expression, got.Verdict, got.Words)
 		}

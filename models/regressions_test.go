@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -31,7 +31,7 @@ func TestRegressions(t *testing.T) {
 			if len(spec.Expect) == 0 {
 				t.Error("the scenario has no expect: lines")
 			}
-			for _, o := range check.Expected(set, spec) {
+			for _, o := range objectives.Expected(set, spec) {
 				if o.Verdict != result.Pass {
 					t.Errorf("%s: %s: %s", o.Verdict, o.Expression, o.Words)
 				}

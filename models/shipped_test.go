@@ -12,9 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/price"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -70,7 +70,7 @@ func simulate(t *testing.T, spec *scenarios.Spec, workers int) *result.Set {
 // replication goes beyond what closed forms say of the scenario. In make test one in eight runs often
 // enough to settle its verdicts, and in make long all do.
 func TestShippedScenarios(t *testing.T) {
-	var stock price.Stock // days that are alike share what was simulated for them
+	var stock impact.Stock // days that are alike share what was simulated for them
 	for i, e := range scenarios.Embedded() {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
@@ -194,7 +194,7 @@ func trapOf(name string) []string {
 // asExpected runs a scenario and holds it against what it expects: one replication must not
 // fail. Where that is to be settled there are six, the fewest that an interval can be given of, and
 // if they leave something open the scenario runs as it is shipped.
-func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec, stock *price.Stock, settled bool) *result.Set {
+func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec, stock *impact.Stock, settled bool) *result.Set {
 	t.Helper()
 	n := min(spec.Replications, effort.Choose(1, 1, spec.Replications))
 	if settled {
@@ -207,11 +207,11 @@ func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
-	verdicts := check.Expected(set, spec)
+	verdicts := objectives.Expected(set, spec)
 	open := func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive }
 	if n < spec.Replications && settled && slices.ContainsFunc(verdicts, open) {
 		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // the others may be done by then
-		verdicts = check.Expected(set, spec)
+		verdicts = objectives.Expected(set, spec)
 	}
 	for _, o := range verdicts {
 		if o.Verdict != result.Pass && (settled || !open(o)) {
@@ -229,10 +229,10 @@ const fewIncidents = 12
 func checkVerdicts(t *testing.T, spec *scenarios.Spec, set *result.Set) {
 	t.Helper()
 	const unanswered = 98
-	code := check.ExitCode(check.Judge(set, spec))
+	code := objectives.ExitCode(objectives.Judge(set, spec))
 	if code == unanswered && set.Replications < spec.Replications {
 		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // the others may be done by then
-		code = check.ExitCode(check.Judge(set, spec))
+		code = objectives.ExitCode(objectives.Judge(set, spec))
 	}
 	if code == unanswered {
 		for _, o := range set.Objectives {

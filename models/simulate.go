@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/price"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/scrape"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
@@ -40,7 +40,7 @@ type Options struct {
 }
 
 // A Stock has what days have simulated for their prices.
-type Stock = price.Stock
+type Stock = impact.Stock
 
 // Simulate runs every replication of spec. The result does not depend on Workers.
 // When ctx ends early it returns what is done so far, in replication order and
@@ -179,8 +179,8 @@ func watched(r runner, faultless control, options *Options) func(context.Context
 }
 
 // newMarket is where the runs of a day buy their prices.
-func newMarket(spec *scenarios.Spec, options Options) *price.Market {
-	return price.NewMarket(spec, price.Options{
+func newMarket(spec *scenarios.Spec, options Options) *impact.Market {
+	return impact.NewMarket(spec, impact.Options{
 		Workers: options.Workers, Incidents: options.Incidents, Progress: options.Prices, Stock: options.Stock,
 	})
 }

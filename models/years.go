@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/years"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -92,8 +92,8 @@ func sumYears(ctx context.Context, spec *scenarios.Spec, options Options, incide
 }
 
 func studyYears(ctx context.Context, spec *scenarios.Spec, options Options, incidents int, like *years.Study) (*years.Study, error) {
-	market := func(incidents int) *price.Market {
-		return price.NewMarket(spec, price.Options{
+	market := func(incidents int) *impact.Market {
+		return impact.NewMarket(spec, impact.Options{
 			Workers: options.Workers, Incidents: incidents, Progress: options.Prices, Stock: options.Stock, Roughly: true,
 		})
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // An autoscaler may be what a cluster has already: from: names the file. What that says is
@@ -144,7 +144,7 @@ func (r *reader) findManifest(name string, at place, source []byte) *node {
 	if !ok {
 		return nil
 	}
-	if text := table.Decode(source); isTerraform(text) {
+	if text := timeseries.Decode(source); isTerraform(text) {
 		root := terraform(text)
 		root.moveInto(name, 0, at)
 		r.kept(name).keep(0, root)
@@ -174,7 +174,7 @@ func (r *reader) findManifest(name string, at place, source []byte) *node {
 // rest, which may hold what the reader refuses. What keeps it from reading is reported.
 func (r *reader) manifestFile(name string, at place, source []byte, wanted func(document string, kinds []string) bool) (roots []*node, others []string, ok bool) {
 	find := regexp.MustCompile(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
-	for i, document := range documents(table.Decode(source)) {
+	for i, document := range documents(timeseries.Decode(source)) {
 		var kinds []string
 		for _, kind := range find.FindAllStringSubmatch(document.text, -1) {
 			kinds = append(kinds, kind[1])

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // failures reads those of a trace.
@@ -37,7 +37,7 @@ func (s *resolver) failures(f *fileFault, rule faultRule, cluster int) []Failure
 // parseFailures reads a time and a target a line, in any order. Where the times are of a clock
 // and no trace says when the run begins, it begins at the midnight before the first of them.
 func (s *resolver) parseFailures(source []byte, kind FaultKind, rule faultRule, cluster int) (failures []Failure, begins string, err error) {
-	events, err := table.ReadEvents(source)
+	events, err := timeseries.ReadEvents(source)
 	if err != nil {
 		return nil, "", err
 	}
@@ -69,11 +69,11 @@ func (s *resolver) parseFailures(source []byte, kind FaultKind, rule faultRule, 
 
 // startOf is what the clock shows when the run begins. begins says it in words where that is
 // taken from the failures alone.
-func (s *resolver) startOf(events []table.Event) (start table.Moment, begins string) {
+func (s *resolver) startOf(events []timeseries.Event) (start timeseries.Moment, begins string) {
 	if events[0].Shows == nil {
 		return start, ""
 	}
-	if known, err := table.ParseMoment(s.spec.Begins()); err == nil && (known.Date != 0 || events[0].Shows.Date == 0) {
+	if known, err := timeseries.ParseMoment(s.spec.Begins()); err == nil && (known.Date != 0 || events[0].Shows.Date == 0) {
 		return known, ""
 	}
 	start = *events[0].Shows
@@ -88,7 +88,7 @@ func (s *resolver) startOf(events []table.Event) (start table.Moment, begins str
 
 // since is how long after another moment one is, on the same clock or, where both zones are
 // known, by the sun.
-func since(start, m table.Moment) time.Duration {
+func since(start, m timeseries.Moment) time.Duration {
 	passed := m.Date + m.OfDay - start.Date - start.OfDay
 	if m.Date == 0 {
 		passed = m.OfDay - start.OfDay

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // A File is what a scenario read beside its own text, under the name that it gives the file.
@@ -145,7 +145,7 @@ func (r *reader) keeping(read ReadFile) ReadFile {
 		}
 		source, err := read(name)
 		if err == nil && r.kept(name) == nil {
-			r.files = append(r.files, &readFile{name: name, text: table.Decode(source)})
+			r.files = append(r.files, &readFile{name: name, text: timeseries.Decode(source)})
 		}
 		return source, err
 	}

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // requested finds how much processor the pods of a group request and may use, in the Deployment or
@@ -15,7 +15,7 @@ func (r *reader) requested(m *manifest, file string, at place, source []byte, ta
 		return
 	}
 	anchors, aliases := regexp.MustCompile(`([:-] +)&\w+`), regexp.MustCompile(`([:-] +)\*(\w+)`)
-	for i, document := range documents(table.Decode(source)) {
+	for i, document := range documents(timeseries.Decode(source)) {
 		inner := &reader{file: file}
 		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
 		root := loadYAML(inner, []byte(text), place{})

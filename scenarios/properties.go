@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -35,7 +35,7 @@ func readProperties(source []byte) ([]property, error) {
 		return nil, fmt.Errorf("%d bytes; a file of settings has at most 1 MiB", len(source))
 	}
 	var all []property
-	lines := strings.Split(table.Decode(source), "\n")
+	lines := strings.Split(timeseries.Decode(source), "\n")
 	for i := 0; i < len(lines); i++ {
 		text, line := strings.TrimLeft(lines[i], " \t\f"), i+1
 		if text == "" || text[0] == '#' || text[0] == '!' {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -22,7 +22,7 @@ func (r *reader) properties(name string, source []byte, at place) (all []propert
 		r.problem(at, "file: %s, %d bytes; a file of settings has at most 1 MiB", name, len(source))
 		return nil, false
 	}
-	text := table.Decode(source)
+	text := timeseries.Decode(source)
 	read, separator := r.propertiesPart, regexp.MustCompile(`^[#!]---\s*$`)
 	if isYAML(name, text) {
 		read, separator = r.yamlPart, regexp.MustCompile(`^(---(\s.*)?|\.\.\.)$`)

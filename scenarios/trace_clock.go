@@ -3,7 +3,7 @@ package scenarios
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // Begins is what the clock shows when the run begins, as the first trace with times of a
@@ -21,14 +21,14 @@ func (s *Spec) Begins() string {
 // run, so that the morning of one would meet the afternoon of another.
 func (s *resolver) warnOfClocks() {
 	const apart = 15 * time.Minute // less is the first value of another minute
-	var first table.Moment
+	var first timeseries.Moment
 	name := ""
 	for i := range s.spec.Producers {
 		begins, file := s.spec.Producers[i].Rate.Begins, &s.file.producers.is[i].is.curve.is.file
 		if begins == "" {
 			continue
 		}
-		m, err := table.ParseMoment(begins)
+		m, err := timeseries.ParseMoment(begins)
 		if err != nil { // no clock
 			continue
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -29,7 +29,7 @@ func parseTrace(source []byte, column string, record unit.Bytes) (*traceFile, er
 	if len(source) > maxTraceSource {
 		return nil, fmt.Errorf("%d bytes; a trace has at most %d", len(source), maxTraceSource)
 	}
-	t, err := table.Read(source)
+	t, err := timeseries.Read(source)
 	if err != nil {
 		return nil, err
 	}
@@ -70,19 +70,19 @@ func parseTrace(source []byte, column string, record unit.Bytes) (*traceFile, er
 }
 
 // weigh makes records of bytes, and takes over what is to be said of a column.
-func (f *traceFile) weigh(m table.Meaning, rates []float64, record unit.Bytes) error {
+func (f *traceFile) weigh(m timeseries.Meaning, rates []float64, record unit.Bytes) error {
 	switch {
-	case m.Unit == table.Seconds:
+	case m.Unit == timeseries.Seconds:
 		return errors.New("a column of times and none of rates; say which one has the rate, as in column: messages/s")
-	case m.Unit == table.Bytes && record == 0:
+	case m.Unit == timeseries.Bytes && record == 0:
 		return errFollows
-	case m.Unit == table.Bytes:
+	case m.Unit == timeseries.Bytes:
 		f.inBytes = true
 		for i := range rates {
 			rates[i] /= float64(record)
 		}
 	}
-	if m.Of > table.Out {
+	if m.Of > timeseries.Out {
 		f.doubts = append(f.doubts, "its only column is no traffic by its heading, and is taken as records a second")
 	}
 	if m.Note != "" {

@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/advice"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -29,14 +29,14 @@ func (l *looker) cause(ctx context.Context) error {
 func (l *looker) lab() *advice.Lab {
 	options := models.Options{Plane: l.run.plane, Workers: 1, Stock: l.from}
 	return &advice.Lab{
-		Look: func(ctx context.Context, n int) (*story.Story, error) {
+		Look: func(ctx context.Context, n int) (*eventlog.Story, error) {
 			told, err := l.look(ctx, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 			}
 			return told, err
 		},
-		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*story.Story, error) {
+		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*eventlog.Story, error) {
 			told, _, err := models.Follow(ctx, changed, options, n)
 			return told, err
 		},

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/check"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -117,7 +117,7 @@ func (e *examiner) runBefore(ctx context.Context, b *candidate, aligned *scenari
 // judged is a result with the verdicts of a scenario's objectives. The result itself keeps its own.
 func judged(set *result.Set, spec *scenarios.Spec) *result.Set {
 	own := *set
-	check.Judge(&own, spec)
+	objectives.Judge(&own, spec)
 	return &own
 }
 
@@ -127,7 +127,7 @@ func (e *examiner) settle(ctx context.Context, spec *scenarios.Spec, pair bool) 
 	begun := time.Now()
 	until := begun.Add(time.Until(e.ends) / time.Duration(e.left)) // each scenario has its share of what is left
 	more := func(done *result.Set) int {
-		check.Judge(done, spec)
+		objectives.Judge(done, spec)
 		set = done
 		if first == nil {
 			first = done

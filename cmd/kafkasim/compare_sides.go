@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/reports/compare"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/check"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -168,7 +168,7 @@ func (s *session) runTrials(ctx context.Context, tries []trial, called []string,
 			interrupted = &codedError{exitInterrupted, fmt.Errorf("interrupted; these are the first %d of %d", len(runs), len(tries))}
 			break
 		}
-		check.Judge(side.Set, side.spec)
+		objectives.Judge(side.Set, side.spec)
 		runs = append(runs, vary.Run{Values: tries[i].values, Spec: side.spec, Set: side.Set, Price: monthlyPrice(side.spec)})
 	}
 	return runs, interrupted, nil

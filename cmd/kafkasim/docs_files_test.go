@@ -118,7 +118,7 @@ func TestDocsLinkToWhatThereIs(t *testing.T) {
 }
 
 // kafkaRules has Kafka's behaviour with its sources.
-const kafkaRules = "models/kafka/README.md"
+const kafkaRules = "docs/kafka.md"
 
 // TestCitedRulesAreThere: comments cite its sections, as in kafka.md A.8.
 func TestCitedRulesAreThere(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/trace"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -155,7 +155,7 @@ type looker struct {
 	set  *result.Set
 	run  runOptions
 	from *models.Stock // what the run's days have simulated
-	last *story.Story
+	last *eventlog.Story
 	// study is what years are made of.
 	study *models.YearStudy
 }
@@ -167,7 +167,7 @@ func (l *looker) studied(study *models.YearStudy) { l.study = study }
 var errAnotherRun = errors.New("gave a different result when it was replayed")
 
 // look is the story of a replication, from 0.
-func (l *looker) look(ctx context.Context, n int) (*story.Story, error) {
+func (l *looker) look(ctx context.Context, n int) (*eventlog.Story, error) {
 	if l.last != nil && l.last.Replication == n {
 		return l.last, nil
 	}
@@ -222,7 +222,7 @@ func (s *session) follow(ctx context.Context, l *looker, file *file) error {
 
 // diagnose finds the cause of a metric in one run, exactly as the summary does.
 func (l *looker) diagnose(ctx context.Context, x subject) (*explain.Telling, error) {
-	return explain.Diagnose(l.set, l.spec, x.metric, x.replication, func() (*story.Story, error) { return l.lab().Look(ctx, x.replication) })
+	return explain.Diagnose(l.set, l.spec, x.metric, x.replication, func() (*eventlog.Story, error) { return l.lab().Look(ctx, x.replication) })
 }
 
 // tell writes the explanation of one metric.
@@ -324,7 +324,7 @@ func tellMissing(text *bytes.Buffer, missing [][]string, replication int, set *r
 }
 
 // writeTrace writes a trace to its file, and says what it holds.
-func (s *session) writeTrace(followed *story.Story, file *file, quiet bool) error {
+func (s *session) writeTrace(followed *eventlog.Story, file *file, quiet bool) error {
 	var text bytes.Buffer
 	events, err := trace.Write(&text, followed)
 	if err != nil {

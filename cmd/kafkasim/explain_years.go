@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // followYears looks, for each group of metrics, into an incident of the kind that costs most of it.
@@ -21,7 +21,7 @@ func (s *session) followYears(ctx context.Context, l *looker, file *file) error 
 		groups = [][]string{explain.Losses()}
 	}
 	var text bytes.Buffer
-	var first *story.Story
+	var first *eventlog.Story
 	var missing [][]string
 	for _, group := range groups {
 		metric := explain.Dearest(l.set, group)
@@ -55,7 +55,7 @@ func (s *session) followYears(ctx context.Context, l *looker, file *file) error 
 	return s.writeTrace(first, file, l.run.quiet)
 }
 
-func (s *session) tellReplay(text *bytes.Buffer, told *story.Story, cause models.Cause, metric string) error {
+func (s *session) tellReplay(text *bytes.Buffer, told *eventlog.Story, cause models.Cause, metric string) error {
 	fmt.Fprintf(text, "\n%s, most of it where %s:\none of %s such incidents a run\n", metric, cause.Words, result.Number(cause.Often))
 	telling, found := explain.Tell(told, metric)
 	if !found {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -104,7 +104,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 		}
 		return runError
 	}
-	check.Judge(set, spec)
+	objectives.Judge(set, spec)
 	s.files.partial(set.Partial)
 	err = errors.Join(s.report(set, o.json, file), o.page.write(s, o.quiet, htmlOf(set)))
 	switch {
@@ -115,5 +115,5 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	case runError != nil:
 		return runError
 	}
-	return ended(check.ExitCode(set.Objectives))
+	return ended(objectives.ExitCode(set.Objectives))
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result/part"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -60,7 +60,7 @@ func (s *session) merge(ctx context.Context, names []string, o *runOptions) erro
 	if err != nil {
 		return err
 	}
-	check.Judge(set, spec)
+	objectives.Judge(set, spec)
 	l := &looker{spec: spec, set: set, run: runOptions{plane: set.Plane}, from: &s.stock}
 	// Parts that an earlier kafkasim has written merge too, without how the worst came about.
 	if err := l.cause(ctx); err != nil && !errors.Is(err, errAnotherRun) {
@@ -69,7 +69,7 @@ func (s *session) merge(ctx context.Context, names []string, o *runOptions) erro
 	if err := s.deliver(set, o, out); err != nil {
 		return err
 	}
-	return ended(check.ExitCode(set.Objectives))
+	return ended(objectives.ExitCode(set.Objectives))
 }
 
 // readParts reads all parts of a run, or says everything that is wrong with them: one that cannot

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/result/part"
+	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 

@@ -15,8 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -184,7 +184,7 @@ func (s *session) day(ctx context.Context, spec *scenarios.Spec, name string, qu
 	if late := errors.Is(ctx.Err(), context.DeadlineExceeded) && set != nil && set.Replications > 0; err != nil && !late {
 		return nil, err
 	}
-	check.Judge(set, spec) // where --max-time is over, by the runs that are done
+	objectives.Judge(set, spec) // where --max-time is over, by the runs that are done
 	return set, nil
 }
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -51,7 +51,7 @@ func (s *session) proveYear(ctx context.Context, p *planning, o *planOptions, be
 		case err != nil:
 			return nil, err
 		default:
-			check.Judge(set, year)
+			objectives.Judge(set, year)
 			p.year = set.Objectives
 			if slices.ContainsFunc(p.year, func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail }) {
 				end = ended(exitFailed)

@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/load"
 	"github.com/kafkasim/kafkasim/harness/measure"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 

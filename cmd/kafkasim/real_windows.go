@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/kafkasim/kafkasim/harness/calibrate"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/check"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
@@ -175,7 +175,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenarios.Spec, o runOp
 		return exitInterrupted, interruptedBefore(spec)
 	}
 	l.set = set
-	check.Judge(set, spec)
+	objectives.Judge(set, spec)
 	if !interrupted {
 		err := l.cause(ctx)
 		interrupted = err != nil && ctx.Err() != nil
@@ -194,7 +194,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenarios.Spec, o runOp
 			return exitBroken, err
 		}
 	}
-	return check.ExitCode(set.Objectives), nil
+	return objectives.ExitCode(set.Objectives), nil
 }
 
 func interruptedBefore(spec *scenarios.Spec) error {

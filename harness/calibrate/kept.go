@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // kept is a measurement in a file.

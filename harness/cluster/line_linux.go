@@ -14,7 +14,7 @@ import (
 	"github.com/florianl/go-nfqueue/v2"
 	"golang.org/x/sys/unix"
 
-	"github.com/kafkasim/kafkasim/harness/alarm"
+	"github.com/kafkasim/kafkasim/harness/timer"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -44,7 +44,7 @@ type line struct {
 	users   int // delays that have taken it; the cluster's holding guards it
 	packets *nfqueue.Nfqueue
 	sender  int // a raw socket for copies; -1 where a node receives
-	alarm   *alarm.Alarm
+	alarm   *timer.Alarm
 	stop    context.CancelFunc
 	letting bug.WaitGroup
 
@@ -88,7 +88,7 @@ func (l *line) open(ctx context.Context) (err error) {
 	if sending {
 		config.MaxPacketLen, config.Flags = linePacket, 0
 	}
-	if l.alarm, err = alarm.New(); err != nil {
+	if l.alarm, err = timer.New(); err != nil {
 		return err
 	}
 	err = l.node.within(func() (err error) {

@@ -3,7 +3,7 @@ package load
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/alarm"
+	"github.com/kafkasim/kafkasim/harness/timer"
 )
 
 // now is the wall clock in Unix nanoseconds.
@@ -15,7 +15,7 @@ const coarse = 3 * time.Millisecond
 
 // A sleeper sleeps exactly. It is for one goroutine.
 type sleeper struct {
-	alarm *alarm.Alarm // nil until it is needed, or where there is none
+	alarm *timer.Alarm // nil until it is needed, or where there is none
 }
 
 // until sleeps until the wall clock shows a moment: on Linux to within a tenth of a
@@ -44,7 +44,7 @@ func (s *sleeper) until(at int64, stop <-chan struct{}) bool {
 func (s *sleeper) nap(d time.Duration) {
 	if s.alarm == nil {
 		var err error
-		if s.alarm, err = alarm.New(); err != nil {
+		if s.alarm, err = timer.New(); err != nil {
 			s.alarm = nil
 			time.Sleep(d) // less exact, and never wrong
 			return

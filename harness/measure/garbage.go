@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/account"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/harness/history"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
@@ -32,7 +32,7 @@ func (r *repetition) garbage(ctx context.Context) error {
 			return err
 		}
 		last, lastKnown := time.Duration(0), false
-		for _, c := range history.Collections(log) {
+		for _, c := range metadatalog.Collections(log) {
 			used, known := processorTime(r.seen.Usage, n.ID(), c.At)
 			if known && lastKnown && c.At.After(r.seen.Zero.Add(r.spec.Warmup)) && c.At.Before(r.seen.LoadEnd) {
 				r.readings.Collections = append(r.readings.Collections, max(0, used-last-c.Took))
@@ -123,8 +123,8 @@ func (r *repetition) other() {
 
 // processorTime is how much a node had used at an instant: between two samples in
 // proportion to the time. It is not known before the first and after the last.
-func processorTime(usage []account.UsageSample, node int, at time.Time) (used time.Duration, known bool) {
-	var before *account.UsageSample
+func processorTime(usage []ledger.UsageSample, node int, at time.Time) (used time.Duration, known bool) {
+	var before *ledger.UsageSample
 	for i := range usage {
 		s := &usage[i]
 		if s.Node != node {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/account"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -14,10 +14,10 @@ import (
 func TestProcessorTimeBetweenSamples(t *testing.T) {
 	t.Parallel()
 	zero := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
-	var usage []account.UsageSample
+	var usage []ledger.UsageSample
 	for i := range 3 {
 		at := zero.Add(time.Duration(i) * time.Second)
-		usage = append(usage, account.UsageSample{At: at, Node: 1, CPU: time.Duration(i*i) * time.Second}, account.UsageSample{At: at, Node: 2, CPU: time.Hour})
+		usage = append(usage, ledger.UsageSample{At: at, Node: 1, CPU: time.Duration(i*i) * time.Second}, ledger.UsageSample{At: at, Node: 2, CPU: time.Hour})
 	}
 	for _, c := range []struct {
 		at, want time.Duration
@@ -38,9 +38,9 @@ func TestOtherIsWhatBrokersAndClientsDidNotUse(t *testing.T) {
 	r.seen.Zero, r.seen.LoadEnd = zero, zero.Add(10*time.Second)
 	for i := -2; i <= 12; i++ {
 		at, passed := zero.Add(time.Duration(i)*time.Second), time.Duration(i+2)*time.Second
-		r.seen.Clocks = append(r.seen.Clocks, account.ClockSample{Wall: at, Busy: time.Hour + passed*2, Others: passed / 2})
+		r.seen.Clocks = append(r.seen.Clocks, ledger.ClockSample{Wall: at, Busy: time.Hour + passed*2, Others: passed / 2})
 		for node := 1; node <= 2 && i < 10; node++ { // nobody looks at brokers after the load
-			r.seen.Usage = append(r.seen.Usage, account.UsageSample{At: at, Node: node, CPU: passed / 2})
+			r.seen.Usage = append(r.seen.Usage, ledger.UsageSample{At: at, Node: node, CPU: passed / 2})
 		}
 	}
 	client := journal.File{Entries: []journal.Entry{{Kind: journal.Ready, Offset: 7}, {Kind: journal.Used, Offset: int64(2 * time.Second)}}}

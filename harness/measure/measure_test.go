@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/account"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
@@ -102,7 +102,7 @@ func TestProgress(t *testing.T) {
 		t.Errorf("the producer holds %d records, want 1", got)
 	}
 	var at []int64
-	for _, partition := range []account.Partition{{Partition: 2}, {Topic: 1}, {Topic: 1, Partition: 1}} {
+	for _, partition := range []ledger.Partition{{Partition: 2}, {Topic: 1}, {Topic: 1, Partition: 1}} {
 		at = append(at, p.position[groupPartition{0, partition}])
 	}
 	if !slices.Equal(at, []int64{41, 6, 0}) {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kafkasim/kafkasim/harness/account"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/load"
 )
 
@@ -18,11 +18,11 @@ const readTimeout = 2 * time.Minute
 
 // A readback is every log as it stands at the end, and what groups have committed.
 type readback struct {
-	logs      map[account.Partition][]account.LogRecord
-	markers   map[account.Partition][]int64
-	start     map[account.Partition]int64
-	end       map[account.Partition]int64
-	committed map[int]map[account.Partition]int64
+	logs      map[ledger.Partition][]ledger.LogRecord
+	markers   map[ledger.Partition][]int64
+	start     map[ledger.Partition]int64
+	end       map[ledger.Partition]int64
+	committed map[int]map[ledger.Partition]int64
 }
 
 // readBack reads every partition of the scenario whole.
@@ -30,8 +30,8 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	r := &readback{
-		logs: map[account.Partition][]account.LogRecord{}, markers: map[account.Partition][]int64{}, start: map[account.Partition]int64{},
-		end: map[account.Partition]int64{}, committed: map[int]map[account.Partition]int64{},
+		logs: map[ledger.Partition][]ledger.LogRecord{}, markers: map[ledger.Partition][]int64{}, start: map[ledger.Partition]int64{},
+		end: map[ledger.Partition]int64{}, committed: map[int]map[ledger.Partition]int64{},
 	}
 	if err := a.offsets(ctx, r); err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 		return nil, err
 	}
 	for g := range a.spec.Groups {
-		r.committed[g] = map[account.Partition]int64{}
+		r.committed[g] = map[ledger.Partition]int64{}
 		if !a.groupsStart() {
 			continue
 		}
@@ -50,7 +50,7 @@ func (a *admin) readBack(ctx context.Context, seeds []string) (*readback, error)
 		}
 		for _, o := range answer.Offsets().Sorted() {
 			if t := a.topicIndex(o.Topic); t >= 0 {
-				r.committed[g][account.Partition{Topic: uint16(t), Partition: o.Partition}] = o.At
+				r.committed[g][ledger.Partition{Topic: uint16(t), Partition: o.Partition}] = o.At
 			}
 		}
 	}
@@ -76,7 +76,7 @@ func (a *admin) offsets(ctx context.Context, r *readback) error {
 	}
 	for t := range a.spec.Topics {
 		for p := range a.spec.Topics[t].Partitions {
-			at := account.Partition{Topic: uint16(t), Partition: int32(p)}
+			at := ledger.Partition{Topic: uint16(t), Partition: int32(p)}
 			from, _ := starts.Lookup(names[t], int32(p))
 			to, _ := ends.Lookup(names[t], int32(p))
 			r.start[at], r.end[at] = from.Offset, to.Offset
@@ -137,7 +137,7 @@ func (a *admin) takeLog(r *readback, p kgo.FetchTopicPartition) (whole bool, err
 	if p.Err != nil {
 		return false, p.Err
 	}
-	at := account.Partition{Topic: uint16(a.topicIndex(p.Topic)), Partition: p.Partition}
+	at := ledger.Partition{Topic: uint16(a.topicIndex(p.Topic)), Partition: p.Partition}
 	for _, record := range p.Records {
 		whole = whole || record.Offset == r.end[at]-1
 		if record.Attrs.IsControl() {
@@ -148,7 +148,7 @@ func (a *admin) takeLog(r *readback, p kgo.FetchTopicPartition) (whole bool, err
 		if err != nil {
 			return false, fmt.Errorf("%s-%d offset %d: %w", p.Topic, p.Partition, record.Offset, err)
 		}
-		r.logs[at] = append(r.logs[at], account.LogRecord{Offset: record.Offset, ID: id, Timestamp: record.Timestamp})
+		r.logs[at] = append(r.logs[at], ledger.LogRecord{Offset: record.Offset, ID: id, Timestamp: record.Timestamp})
 	}
 	return whole, nil
 }

@@ -12,12 +12,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/account"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/harness/history"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/load"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -59,7 +59,7 @@ type repetition struct {
 	site     *site
 	watching *watcher
 	progress *progress
-	seen     account.Observed
+	seen     ledger.Observed
 	folder   string
 	warnings []string
 	readings Readings
@@ -121,7 +121,7 @@ func (r *repetition) run(ctx context.Context, l *life) (seen result.Replication,
 		return seen, err
 	}
 	r.stage("accounting for every record")
-	seen, err = account.Account(&r.seen)
+	seen, err = ledger.Account(&r.seen)
 	seen.Warnings = append(seen.Warnings, r.warnings...)
 	seen.Decisions, seen.Operator = r.scaled, r.operated
 	if kept := r.keep(); kept != nil {
@@ -185,7 +185,7 @@ func (r *repetition) prepare(ctx context.Context) error {
 		return err
 	}
 	zero := time.Now().Add(r.untilLoad())
-	r.seen = account.Observed{Spec: r.spec, Index: r.index, Zero: zero, LoadEnd: zero.Add(r.spec.Duration), Grid: r.options.Grid}
+	r.seen = ledger.Observed{Spec: r.spec, Index: r.index, Zero: zero, LoadEnd: zero.Add(r.spec.Duration), Grid: r.options.Grid}
 	for p := range r.spec.Producers {
 		r.seen.Offered = append(r.seen.Offered, load.Offered(r.spec, p, r.seed()))
 	}
@@ -240,7 +240,7 @@ func (r *repetition) load(ctx context.Context) error {
 		return errors.Join(err, ctx.Err())
 	}
 	for _, f := range faults.Applied() {
-		r.seen.Faults = append(r.seen.Faults, account.Applied{Index: f.Index, At: f.At, Healed: f.Healed, Brokers: f.Brokers, Asked: f.Asked, Skipped: f.Skipped})
+		r.seen.Faults = append(r.seen.Faults, ledger.Applied{Index: f.Index, At: f.At, Healed: f.Healed, Brokers: f.Brokers, Asked: f.Asked, Skipped: f.Skipped})
 		if f.Skipped != "" {
 			r.warnings = append(r.warnings, fmt.Sprintf("fault %d (line %d) was skipped: %s", f.Index+1, r.spec.Faults[f.Index].Line, f.Skipped))
 		}
@@ -311,7 +311,7 @@ func (r *repetition) offered(file *journal.File) {
 }
 
 // history reads the metadata log of the controller that has it longest.
-func (r *repetition) history(ctx context.Context) (longest history.History, err error) {
+func (r *repetition) history(ctx context.Context) (longest metadatalog.History, err error) {
 	for _, id := range r.site.Controllers() {
 		n, err := r.site.node(id)
 		if err != nil {
@@ -324,7 +324,7 @@ func (r *repetition) history(ctx context.Context) (longest history.History, err 
 		if r.options.Keep != "" {
 			r.write(fmt.Sprintf("metadata-%d.log", id), raw)
 		}
-		h, err := history.Decode(raw)
+		h, err := metadatalog.Decode(raw)
 		if err != nil {
 			return longest, fmt.Errorf("read the metadata log of node %d: %w", id, err)
 		}

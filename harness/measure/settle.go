@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/account"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
@@ -27,7 +27,7 @@ type progress struct {
 
 type groupPartition struct {
 	group     int
-	partition account.Partition
+	partition ledger.Partition
 }
 
 // A tailed is one process's journal.
@@ -86,7 +86,7 @@ func (p *progress) take(t *tailed, e *journal.Entry) {
 }
 
 func (p *progress) move(group int, e *journal.Entry, to int64) {
-	at := groupPartition{group, account.Partition{Topic: e.Topic, Partition: e.Partition}}
+	at := groupPartition{group, ledger.Partition{Topic: e.Topic, Partition: e.Partition}}
 	p.position[at] = max(p.position[at], to)
 }
 
@@ -129,7 +129,7 @@ func (r *repetition) settled(ctx context.Context) (bool, error) {
 	}
 	for t := range r.spec.Topics {
 		for p := range r.spec.Topics[t].Partitions {
-			if !r.readToEnd(account.Partition{Topic: uint16(t), Partition: int32(p)}) {
+			if !r.readToEnd(ledger.Partition{Topic: uint16(t), Partition: int32(p)}) {
 				return false, nil
 			}
 		}
@@ -139,7 +139,7 @@ func (r *repetition) settled(ctx context.Context) (bool, error) {
 
 // readToEnd says whether a partition has a high watermark that every group has
 // reached.
-func (r *repetition) readToEnd(at account.Partition) bool {
+func (r *repetition) readToEnd(at ledger.Partition) bool {
 	hw, fresh := r.watching.latest(at)
 	if !fresh {
 		return false
@@ -166,7 +166,7 @@ func (r *repetition) committedWhole(ctx context.Context) bool {
 	}
 	for _, t := range answer.Topics {
 		for _, p := range t.Partitions {
-			if hw, _ := r.watching.latest(account.Partition{Topic: names[t.Topic], Partition: p.Partition}); p.ErrorCode != 0 || p.Offset > hw {
+			if hw, _ := r.watching.latest(ledger.Partition{Topic: names[t.Topic], Partition: p.Partition}); p.ErrorCode != 0 || p.Offset > hw {
 				return false
 			}
 		}

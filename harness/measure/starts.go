@@ -11,8 +11,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/harness/history"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -135,7 +135,7 @@ func (l *life) restart(ctx context.Context, n *cluster.Node) (time.Duration, err
 		if err != nil {
 			return 0, err
 		}
-		for _, followed := range history.Followings(log) {
+		for _, followed := range metadatalog.Followings(log) {
 			if followed.After(began) {
 				return followed.Sub(began), nil
 			}

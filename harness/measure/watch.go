@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafkasim/kafkasim/harness/account"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -21,7 +21,7 @@ const (
 	// watchInterval is how often each broker is asked for its high watermarks, and
 	// watchLead how long before the lag is sampled: so that the answer is known then,
 	// and little older.
-	watchInterval = account.Tick
+	watchInterval = ledger.Tick
 	watchLead     = 5 * time.Millisecond
 	// watchTimeout is how long an answer is waited for.
 	watchTimeout = 300 * time.Millisecond
@@ -38,10 +38,10 @@ type watcher struct {
 	cluster *cluster.Cluster
 
 	mutex      sync.Mutex
-	watermarks []account.Watermark
-	newest     map[account.Partition]account.Watermark
-	usage      []account.UsageSample
-	clocks     []account.ClockSample
+	watermarks []ledger.Watermark
+	newest     map[ledger.Partition]ledger.Watermark
+	usage      []ledger.UsageSample
+	clocks     []ledger.ClockSample
 	running    bug.WaitGroup
 	stop       context.CancelFunc
 }
@@ -49,7 +49,7 @@ type watcher struct {
 // watch begins to look until end is called. Zero is the scenario's time 0.
 func watch(ctx context.Context, spec *scenarios.Spec, c *cluster.Cluster, zero time.Time) (*watcher, error) {
 	ctx, stop := context.WithCancel(ctx)
-	w := &watcher{spec: spec, cluster: c, stop: stop, newest: map[account.Partition]account.Watermark{}}
+	w := &watcher{spec: spec, cluster: c, stop: stop, newest: map[ledger.Partition]ledger.Watermark{}}
 	for i, address := range c.Bootstrap() {
 		client, err := kgo.NewClient(
 			kgo.SeedBrokers(address), kgo.ClientID("kafkasim-watch"),
@@ -129,8 +129,8 @@ func (w *watcher) take(answer *kmsg.ListOffsetsResponse, names map[string]uint16
 	for _, t := range answer.Topics {
 		for _, p := range t.Partitions {
 			if p.ErrorCode == 0 {
-				one := account.Watermark{
-					At: now, Partition: account.Partition{Topic: names[t.Topic], Partition: p.Partition}, HW: p.Offset, Leader: id,
+				one := ledger.Watermark{
+					At: now, Partition: ledger.Partition{Topic: names[t.Topic], Partition: p.Partition}, HW: p.Offset, Leader: id,
 				}
 				w.watermarks = append(w.watermarks, one)
 				w.newest[one.Partition] = one
@@ -141,7 +141,7 @@ func (w *watcher) take(answer *kmsg.ListOffsetsResponse, names map[string]uint16
 
 // latest is a partition's newest high watermark, and whether it is fresh enough to
 // say that a leader serves.
-func (w *watcher) latest(at account.Partition) (hw int64, fresh bool) {
+func (w *watcher) latest(at ledger.Partition) (hw int64, fresh bool) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	one := w.newest[at]
@@ -159,7 +159,7 @@ func (w *watcher) watchUsage(ctx context.Context) {
 				continue // its process is down: it moves nothing
 			}
 			w.mutex.Lock()
-			w.usage = append(w.usage, account.UsageSample{
+			w.usage = append(w.usage, ledger.UsageSample{
 				At: time.Now(), Node: n.ID(), CPU: u.CPU, DiskWritten: u.DiskWritten,
 				ClientIn: u.ClientIn, ClientOut: u.ClientOut, InternalIn: u.InternalIn, InternalOut: u.InternalOut,
 			})
@@ -188,7 +188,7 @@ func (w *watcher) watchClock(ctx context.Context) {
 		now := time.Now()
 		busy, others := processorsInUse()
 		w.mutex.Lock()
-		w.clocks = append(w.clocks, account.ClockSample{Wall: now.Round(0), Monotonic: now.Sub(begin), Busy: busy, Others: others})
+		w.clocks = append(w.clocks, ledger.ClockSample{Wall: now.Round(0), Monotonic: now.Sub(begin), Busy: busy, Others: others})
 		w.mutex.Unlock()
 	}
 }

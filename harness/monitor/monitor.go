@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // A Question says what of the past to ask for, and of which cluster.
@@ -180,7 +180,7 @@ func (m metric) selecting(labels string) string {
 }
 
 // values are those at the times of a span.
-func (s span) values(samples []table.Sample) []float64 {
+func (s span) values(samples []timeseries.Sample) []float64 {
 	all := make([]float64, s.to.Sub(s.from)/s.every+1)
 	for i := range all {
 		all[i] = math.NaN()
@@ -193,7 +193,7 @@ func (s span) values(samples []table.Sample) []float64 {
 	return all
 }
 
-func number(s table.Sample) float64 {
+func number(s timeseries.Sample) float64 {
 	value, err := strconv.ParseFloat(s.Value, 64)
 	if err != nil {
 		return math.NaN()

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // maxAnswer bounds what is read of one answer, in bytes.
@@ -46,7 +46,7 @@ func At(address, login, tenant string) (*Prometheus, error) {
 }
 
 // ask asks for the values of a query at the times of a span.
-func (p *Prometheus) ask(ctx context.Context, s span, query string) ([]table.Series, error) {
+func (p *Prometheus) ask(ctx context.Context, s span, query string) ([]timeseries.Series, error) {
 	form := url.Values{
 		"query": {query}, "step": {strconv.FormatFloat(s.every.Seconds(), 'f', -1, 64)},
 		"start": {strconv.FormatInt(s.from.Unix(), 10)}, "end": {strconv.FormatInt(s.to.Unix(), 10)},
@@ -83,7 +83,7 @@ func (p *Prometheus) ask(ctx context.Context, s span, query string) ([]table.Ser
 	case !json.Valid(text):
 		return nil, fmt.Errorf("the server at %s returned HTTP %d, but not JSON; check that --prometheus is the URL of the API and not of a login page", p.at.Host, answer.StatusCode)
 	}
-	all, warnings, err := table.ReadSeries(string(text))
+	all, warnings, err := timeseries.ReadSeries(string(text))
 	if err != nil {
 		return nil, fmt.Errorf("Prometheus at %s: %s", p.at.Host, p.excerpt(err.Error()))
 	}

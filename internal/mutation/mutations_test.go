@@ -255,7 +255,7 @@ func mutations() []mutation {
 		},
 		{
 			bug:  "producers of a day turn to other partitions where a topic has none",
-			file: "models/price/order.go",
+			file: "models/impact/order.go",
 			old:  "	if led < large {\n",
 			new:  "	if led <= 1 {\n",
 			pkg:  dayTests, run: dayRows + "only-leader-frozen$",

@@ -108,8 +108,8 @@ func disorder(t *testing.T, fset *token.FileSet, imports types.Importer, path st
 					report(node, "range over a map, whose order is random: sort the keys, or end the line in // order: and the reason")
 				}
 			case *ast.GoStmt:
-				if path != module+"/models" && path != module+"/models/price" {
-					report(node, "a goroutine in the core: only the packages models and models/price run replications in parallel")
+				if path != module+"/models" && path != module+"/models/impact" {
+					report(node, "a goroutine in the core: only the packages models and models/impact run replications in parallel")
 				}
 			}
 			return true

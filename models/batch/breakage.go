@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/reports/result/story"
-	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/sim"
@@ -83,7 +83,7 @@ func (w *breakage) onFault(now sim.Time, i int32) {
 		}
 		a.nodes = nodes
 		if f.Kind == scenarios.RollingRestart {
-			w.tellFault(now, i, nodeID(story.Nobody), true)
+			w.tellFault(now, i, nodeID(eventlog.Nobody), true)
 			w.beginRolling(now, i, f)
 		} else {
 			for _, n := range nodes {
@@ -123,7 +123,7 @@ func (w *breakage) hit(now sim.Time, f *scenarios.Fault, n nodeID) {
 	case scenarios.BrokerPause:
 		w.noteFault(now, n)
 		w.freeze(now, n)
-		w.tellLife(now, n, story.Froze)
+		w.tellLife(now, n, eventlog.Froze)
 		w.noteBroker(now, n)
 		w.voterDown(now, n, controller.VoterSilent)
 	case scenarios.SlowDisk:
@@ -160,7 +160,7 @@ func (w *breakage) onHeal(now sim.Time, i int32) {
 	f := &w.plan.spec.Faults[i]
 	a := &w.faults.active[i]
 	if len(a.links) > 0 {
-		w.tellFault(now, i, nodeID(story.Nobody), false)
+		w.tellFault(now, i, nodeID(eventlog.Nobody), false)
 		w.healLinks(now, f, a)
 		return
 	}
@@ -212,7 +212,7 @@ func (w *breakage) resumeBroker(now sim.Time, b nodeID) {
 	}
 	silent := now.Sub(w.processes[b].pausedAt)
 	w.thaw(now, b)
-	w.tellLife(now, b, story.Resumed)
+	w.tellLife(now, b, eventlog.Resumed)
 	w.voterUp(now, b)
 	w.noteHealed(now, b)
 	w.noteBroker(now, b)
@@ -273,7 +273,7 @@ func (w *breakage) crashServer(now sim.Time, n nodeID, machine bool) {
 		return
 	}
 	w.die(now, n, machine)
-	w.tellLife(now, n, story.Died)
+	w.tellLife(now, n, eventlog.Died)
 	w.voterDown(now, n, controller.VoterCrashed)
 }
 
@@ -285,7 +285,7 @@ func (w *breakage) restartServer(now sim.Time, n nodeID) {
 	}
 	if !w.processes[n].up {
 		w.startController(now, n)
-		w.tellLife(now, n, story.Started)
+		w.tellLife(now, n, eventlog.Started)
 	}
 }
 
@@ -322,7 +322,7 @@ func (w *breakage) wipe(b nodeID) {
 		}
 		end := rep.log.end
 		rep.log.reset(0, 0)
-		w.tellCut(r, end, story.Wiped)
+		w.tellCut(r, end, eventlog.Wiped)
 		rep.hw, rep.checkpoint = 0, 0
 	}
 }

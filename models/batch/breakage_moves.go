@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/reports/result/story"
-	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -44,7 +44,7 @@ func (w *breakage) beginMove(now sim.Time, i int32, f *scenarios.Fault) {
 		planned := w.plan.moves[slices.IndexFunc(w.plan.moves, func(r scenarios.Reassignment[kafka.BrokerID]) bool { return r.Fault == int(i) })]
 		m.from, m.to = planned.From, planned.To
 	}
-	w.tellFault(now, i, max(m.broker, nodeID(story.Nobody)), true)
+	w.tellFault(now, i, max(m.broker, nodeID(eventlog.Nobody)), true)
 	w.addMove(now, m, tally.TaskOf(f))
 }
 
@@ -88,7 +88,7 @@ func (w *breakage) endMove(now sim.Time, m *move) {
 	if w.faults.work.Moves[m.task].To = sinceStart(now); m.fault < 0 {
 		return
 	}
-	w.tellFault(now, m.fault, max(m.broker, nodeID(story.Nobody)), false)
+	w.tellFault(now, m.fault, max(m.broker, nodeID(eventlog.Nobody)), false)
 	if f := &w.plan.spec.Faults[m.fault]; f.Kind == scenarios.RemoveBroker {
 		b := nodeID(f.Target.Node - 1)
 		w.faults.removed = append(w.faults.removed, b)
@@ -211,7 +211,7 @@ func (w *breakage) checkDisks(now sim.Time) {
 		}
 		if w.faults.work.Use(sinceStart(now), float64(used)/float64(size)) {
 			if r := w.recorder; r != nil {
-				r.FullDisks = append(r.FullDisks, story.FullDisk{At: sinceStart(now), Broker: int32(b)})
+				r.FullDisks = append(r.FullDisks, eventlog.FullDisk{At: sinceStart(now), Broker: int32(b)})
 			}
 			w.crashServer(now, nodeID(b), false)
 		}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -61,8 +61,8 @@ func (w *cluster) visible(rep *replica, c *scenarios.ConsumerConfig) kafka.Offse
 }
 
 // stateOf is a registration in the story's words.
-func (w *cluster) stateOf(p kafka.PartitionID, s *kafka.PartitionState) story.State {
-	out := story.State{Leader: story.Nobody, Epoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
+func (w *cluster) stateOf(p kafka.PartitionID, s *kafka.PartitionState) eventlog.State {
+	out := eventlog.State{Leader: eventlog.Nobody, Epoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
 	if s.Leader != kafka.NoReplica {
 		out.Leader = int32(w.assigned[p][s.Leader]) - 1
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // TestWhatTheLedgerCountsCanBeExplained: in random scenarios, each kind of loss and of
@@ -74,7 +74,7 @@ func TestACopyThatIsGivenUpIsNoLoss(t *testing.T) {
 	t.Parallel()
 	text, _ := swarmScenario(1210)
 	_, rep, s := followed(t, parse(t, text), 0)
-	if !slices.ContainsFunc(s.Records, func(r story.Record) bool { return r.End == story.LostExpired && s.Producers[r.Producer].OfMember }) {
+	if !slices.ContainsFunc(s.Records, func(r eventlog.Record) bool { return r.End == eventlog.LostExpired && s.Producers[r.Producer].OfMember }) {
 		t.Fatal("no member gives a record up: another scenario is needed")
 	}
 	if telling, found := explain.Tell(s, "records.lost.expired"); found {
@@ -94,7 +94,7 @@ func timesTold(told map[string]int, metric string) int {
 }
 
 // checkTelling checks one telling against its story and the result.
-func checkTelling(t *testing.T, seed uint64, s *story.Story, rep result.Replication, x *explain.Telling) {
+func checkTelling(t *testing.T, seed uint64, s *eventlog.Story, rep result.Replication, x *explain.Telling) {
 	t.Helper()
 	fail := func(format string, args ...any) {
 		t.Helper()

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -14,7 +14,7 @@ import (
 // joins (kafka.md A.10; server/.../BrokerLifecycleManager.java).
 func (w *lives) startBroker(now sim.Time, b nodeID) {
 	w.start(b)
-	w.tellLife(now, b, story.Started)
+	w.tellLife(now, b, eventlog.Started)
 	br := &w.brokers[b]
 	inc := int64(w.processes[b].inc)
 	br.life = lifeStarting
@@ -323,7 +323,7 @@ func (w *lives) onReady(now sim.Time, b nodeID) {
 // brokerServes opens a broker to clients and to followers: its sockets accept
 // from now on.
 func (w *lives) brokerServes(now sim.Time, b nodeID) {
-	w.tellLife(now, b, story.Serves)
+	w.tellLife(now, b, eventlog.Serves)
 	w.noteBroker(now, b)
 	for _, r := range w.hosts[b] {
 		if rep := &w.replicas[r]; rep.role == roleLeader {
@@ -355,9 +355,9 @@ const controllerSocketTimeout = 30 * time.Second
 func (w *lives) crashBroker(now sim.Time, b nodeID, machine bool) {
 	br := &w.brokers[b]
 	w.die(now, b, machine)
-	how := story.Died
+	how := eventlog.Died
 	if machine {
-		how = story.MachineDied
+		how = eventlog.MachineDied
 	}
 	w.tellLife(now, b, how)
 	br.life = lifeDown
@@ -473,7 +473,7 @@ func (w *lives) stopBroker(now sim.Time, b nodeID) {
 		return
 	}
 	br.life = lifeStopping
-	w.tellLife(now, b, story.Stopping)
+	w.tellLife(now, b, eventlog.Stopping)
 	br.registers = 0
 	w.engine.Schedule(now.Add(w.machines.Signal(int(b))), evStopping, b, int64(w.processes[b].inc))
 }
@@ -505,7 +505,7 @@ func (w *lives) exitBroker(now sim.Time, b nodeID) {
 func (w *lives) endBroker(now sim.Time, b nodeID, gone sim.Time) {
 	br := &w.brokers[b]
 	w.die(now, b, false)
-	w.tellLife(now, b, story.Exited)
+	w.tellLife(now, b, eventlog.Exited)
 	br.life, br.ready, br.gone = lifeDown, false, gone
 	w.dropBrokerState(now, b)
 	w.freeParkedAt(b)

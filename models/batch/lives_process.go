@@ -74,7 +74,7 @@ const bootSlice = 10 * time.Millisecond
 const bootFloor = 0.25
 
 // A Recovery is the work of a broker that starts after an unclean shutdown: it reads and checks the
-// active segment of each log again (LogLoader.recoverLog, models/kafka/README.md A.11).
+// active segment of each log again (LogLoader.recoverLog, docs/kafka.md A.11).
 type Recovery struct {
 	Logs      int // 0 after a clean shutdown
 	Bytes     unit.Bytes

@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -322,7 +322,7 @@ func (w *logs) truncate(r replicaID, to kafka.Offset, position int64) {
 	rep := &w.replicas[r]
 	end := rep.log.end
 	gone := rep.log.truncate(to, position)
-	w.tellCut(r, end, story.Truncated)
+	w.tellCut(r, end, eventlog.Truncated)
 	for _, e := range gone {
 		rep.log.shrink(int64(w.batches[e.batch].bytes))
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -18,7 +18,7 @@ func (w *membership) startMember(now sim.Time, i memberID) {
 		return
 	}
 	w.start(m.node)
-	w.tellLife(now, m.node, story.Started)
+	w.tellLife(now, m.node, eventlog.Started)
 	m.down, m.failed = false, false
 	if m.writer >= 0 {
 		w.restartProducer(now, m.writer)
@@ -89,9 +89,9 @@ func (w *membership) crashMember(now sim.Time, i memberID) {
 // endMember is the end of a member's process: what its client held is gone.
 func (w *membership) endMember(now sim.Time, i memberID) {
 	m := &w.consumers.members[i]
-	how := story.Died
+	how := eventlog.Died
 	if m.stop == leaving {
-		how = story.Exited
+		how = eventlog.Exited
 	}
 	w.tellLife(now, m.node, how)
 	m.down = true
@@ -132,7 +132,7 @@ func (w *membership) pauseMember(now sim.Time, i memberID) {
 	if m.writer >= 0 {
 		w.freeze(now, w.producerNode(m.writer))
 	}
-	w.tellLife(now, m.node, story.Froze)
+	w.tellLife(now, m.node, eventlog.Froze)
 	for k := range m.owned {
 		w.stopConsuming(now, m.group, m.owned[k].flat)
 	}
@@ -148,7 +148,7 @@ func (w *membership) resumeMember(now sim.Time, i memberID) {
 	if m.writer >= 0 {
 		w.thaw(now, w.producerNode(m.writer))
 	}
-	w.tellLife(now, m.node, story.Resumed)
+	w.tellLife(now, m.node, eventlog.Resumed)
 }
 
 // onMemberWake is a wake-up of a member's machine.

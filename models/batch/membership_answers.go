@@ -2,7 +2,7 @@ package batch
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -159,7 +159,7 @@ func (w *membership) onOffsetsReply(now sim.Time, id msgID) {
 		}
 		if p.from >= 0 {
 			w.setPosition(m, &m.owned[at], p.from)
-			w.tellPosition(i, &m.owned[at], p.from, story.FromCommit)
+			w.tellPosition(i, &m.owned[at], p.from, eventlog.FromCommit)
 			if m.franzGo() { // a committed position is validated too (consumer.go assignPartitions)
 				m.owned[at].mustValidate()
 			}

@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -441,7 +441,7 @@ func (w *producers) crashProducer(now sim.Time, i producerID) {
 		return
 	}
 	node := w.producerNode(i)
-	w.tellLife(now, node, story.Died)
+	w.tellLife(now, node, eventlog.Died)
 	w.act(now, i, p.machine.Crash(now, w.effects[:0]))
 	w.dropStint(i)
 	p.down = true
@@ -461,7 +461,7 @@ func (w *producers) restartProducer(now sim.Time, i producerID) {
 	}
 	w.initTransactions(now, i)
 	w.start(w.producerNode(i))
-	w.tellLife(now, w.producerNode(i), story.Started)
+	w.tellLife(now, w.producerNode(i), eventlog.Started)
 	p.down = false
 	p.lives++
 	p.kgo.forget(w.plan.brokers)

@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/nodes"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -157,7 +157,7 @@ type ownedPartition struct {
 	last       recordID           // record that was handed out last
 	buffered   int32              // chunks of it that wait
 	asked      nodeID             // broker whose answer counts; -1: nobody is asked
-	why        story.PositionKind // of the position that a leader is asked for
+	why        eventlog.PositionKind // of the position that a leader is asked for
 	stopped    bool               // hands out nothing more: a revocation is under way
 	life       int64
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -22,7 +22,7 @@ func (w *readers) setPosition(m *memberState, o *ownedPartition, at kafka.Offset
 func (w *readers) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 	m := &w.consumers.members[i]
 	c := &m.config.Config
-	o.lastEpoch, o.why = replication.NoEpoch, story.FromReset
+	o.lastEpoch, o.why = replication.NoEpoch, eventlog.FromReset
 	switch {
 	case c.ResetNone:
 		o.stopped = true
@@ -51,10 +51,10 @@ func (w *readers) overtaken(now sim.Time, i memberID, o *ownedPartition, p *part
 	switch {
 	case !m.franzGo() || c.ResetNone || o.takenEpoch == replication.NoEpoch:
 	case p.from < p.hw: // the log's start
-		o.fetch, o.why = positionEarliest, story.FromStart
+		o.fetch, o.why = positionEarliest, eventlog.FromStart
 	case c.ResetRewind > 0:
 		o.fetch, o.position = positionSince, int64(w.records[o.last].at.Add(-c.ResetRewind))
-		o.why = story.FromRewind
+		o.why = eventlog.FromRewind
 	}
 }
 
@@ -69,7 +69,7 @@ func (w *readers) truncatedPosition(now sim.Time, i memberID, o *ownedPartition,
 	}
 	o.lastEpoch = replication.NoEpoch
 	w.setPosition(m, o, p.from)
-	w.tellPosition(i, o, p.from, story.FromCut)
+	w.tellPosition(i, o, p.from, eventlog.FromCut)
 }
 
 // resolved is the position that a leader found. Where nothing is as new as asked for, kgo
@@ -87,7 +87,7 @@ func (w *readers) resolved(now sim.Time, i memberID, o *ownedPartition, p *part)
 	if at < 0 {
 		at = p.hw
 	}
-	if o.why == story.FromRewind {
+	if o.why == eventlog.FromRewind {
 		at = min(at, o.taken)
 	}
 	w.setPosition(m, o, at)

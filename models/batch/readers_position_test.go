@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -61,7 +61,7 @@ func TestDurationOfAnEmptyLog(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(told.Positions) != 1 || told.Positions[0].Why != story.FromDuration {
+		if len(told.Positions) != 1 || told.Positions[0].Why != eventlog.FromDuration {
 			t.Fatalf("%s: positions %v", client, told.Positions)
 		}
 		p, want := &told.Positions[0], 0.0

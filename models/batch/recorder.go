@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -23,7 +23,7 @@ const recorderRoom = 8_000_000
 // something happens, by the tell methods of recorder_tell.go; without one they do
 // nothing. It draws nothing, schedules nothing and changes nothing of the world.
 type recorder struct {
-	story.Story
+	eventlog.Story
 	world  *world // looked at only
 	room   int
 	seen   []int64              // by replica: position in its log up to which appends are written down
@@ -46,7 +46,7 @@ type failedRecord struct {
 
 // Follow runs replication number (from 0) as Run does, and writes down what happens
 // in it: its result is the same as Run's.
-func (r *Runner) Follow(ctx context.Context, number int) (result.Replication, *story.Story, error) {
+func (r *Runner) Follow(ctx context.Context, number int) (result.Replication, *eventlog.Story, error) {
 	rec := &recorder{room: recorderRoom, failed: map[failedRecord]int{}}
 	out, err := r.run(ctx, number, rec)
 	if err != nil {
@@ -89,7 +89,7 @@ func (r *recorder) begin(w *world) {
 	r.BrokerCount, r.ControllerCount = int32(p.brokers), int32(p.servers-p.brokers)
 	for i := range p.partitions {
 		topic := &p.topics[p.partitions[i].topic]
-		entry := story.Partition{
+		entry := eventlog.Partition{
 			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topic), Internal: topic.internal || p.partitions[i].topic >= len(p.given.Topics),
 			RetryOf: source[p.partitions[i].topic],
 		}
@@ -101,15 +101,15 @@ func (r *recorder) begin(w *world) {
 	}
 	for i := range p.producers {
 		x := &p.producers[i]
-		r.Producers = append(r.Producers, story.Producer{Spec: int32(x.producer), Instance: int32(x.instance), OfMember: x.producer >= p.own})
+		r.Producers = append(r.Producers, eventlog.Producer{Spec: int32(x.producer), Instance: int32(x.instance), OfMember: x.producer >= p.own})
 	}
 	for i := range p.members {
-		r.Members = append(r.Members, story.Member{Group: int32(p.members[i].group), Number: int32(p.members[i].member)})
+		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].group), Number: int32(p.members[i].member)})
 	}
 	r.seen = make([]int64, len(w.replicas))
 	r.beats = make([]sim.Time, p.brokers)
 	r.states = make([]groupMoment, len(p.groups))
-	r.Controllers = append(r.Controllers, story.Controller{At: -prologue, Node: int32(w.control.active)})
+	r.Controllers = append(r.Controllers, eventlog.Controller{At: -prologue, Node: int32(w.control.active)})
 }
 
 // end writes down what the run has left: records, batches and stalls. The ends of
@@ -118,7 +118,7 @@ func (r *recorder) end() {
 	r.End = sinceStart(r.world.engine.Now())
 	for i := range r.world.batches {
 		b := &r.world.batches[i]
-		r.Batches = append(r.Batches, story.Batch{
+		r.Batches = append(r.Batches, eventlog.Batch{
 			First: int32(b.first), Count: b.count, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
 			Appended: int32(b.appended), Found: int32(b.found), Acked: b.fate == fateAcked, Retired: b.retired, Aborted: b.aborted,
 			TimedOut: b.timedOut, Transaction: b.txn,
@@ -134,15 +134,15 @@ func (r *recorder) end() {
 	}
 	for i := range r.world.observed.partitions {
 		v := &r.world.observed.partitions[i]
-		stall := story.Stall{}
+		stall := eventlog.Stall{}
 		if v.stall > 0 {
-			stall = story.Stall{From: sinceStart(v.stallFrom), To: sinceStart(v.stallFrom.Add(v.stall))}
+			stall = eventlog.Stall{From: sinceStart(v.stallFrom), To: sinceStart(v.stallFrom.Add(v.stall))}
 		}
 		r.Stalls = append(r.Stalls, stall)
 	}
 	for i := range r.Records { // what waits outside of a buffer is in no batch
-		if rec := &r.Records[i]; rec.End == story.Unsettled {
-			rec.End = story.InFlight
+		if rec := &r.Records[i]; rec.End == eventlog.Unsettled {
+			rec.End = eventlog.InFlight
 		}
 	}
 	r.again()
@@ -151,7 +151,7 @@ func (r *recorder) end() {
 // again finds which records were processed again. A poll's records are accounted for
 // when it ends, and another member may have processed them later and be done sooner.
 func (r *recorder) again() {
-	slices.SortStableFunc(r.Reads, func(a, b story.Read) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(r.Reads, func(a, b eventlog.Read) int { return cmp.Compare(a.At, b.At) })
 	done := make([]uint32, len(r.Records))
 	for i := range r.Reads {
 		x := &r.Reads[i]
@@ -169,7 +169,7 @@ func (r *recorder) log(now sim.Time, id replicaID) {
 	for at := max(r.seen[id], rep.log.first); at < rep.log.endPosition(); at++ {
 		e := rep.log.at(at)
 		if r.takes() {
-			r.Appends = append(r.Appends, story.Append{
+			r.Appends = append(r.Appends, eventlog.Append{
 				At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: int32(e.batch),
 				Epoch: int32(e.epoch), Base: int64(e.base),
 			})
@@ -182,66 +182,66 @@ func (r *recorder) log(now sim.Time, id replicaID) {
 func (r *recorder) role(now sim.Time, id replicaID) {
 	rep := &r.world.replicas[id]
 	r.seen[id] = rep.log.endPosition()
-	r.Roles = append(r.Roles, story.Role{
+	r.Roles = append(r.Roles, eventlog.Role{
 		At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Leads: rep.role == roleLeader,
 		Epoch: int32(rep.epoch), End: int64(rep.log.end),
 	})
 }
 
 // cut writes down that a log has lost the offsets from its end to end.
-func (r *recorder) cut(id replicaID, from, end kafka.Offset, why story.CutKind) {
+func (r *recorder) cut(id replicaID, from, end kafka.Offset, why eventlog.CutKind) {
 	rep := &r.world.replicas[id]
 	if from >= end {
 		return
 	}
-	if why == story.Truncated && !r.world.processes[rep.broker].up {
-		why = story.Unsynced
+	if why == eventlog.Truncated && !r.world.processes[rep.broker].up {
+		why = eventlog.Unsynced
 	}
 	r.seen[id] = min(r.seen[id], rep.log.endPosition())
-	r.Cuts = append(r.Cuts, story.Cut{
+	r.Cuts = append(r.Cuts, eventlog.Cut{
 		At: sinceStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), Why: why, From: int64(from), To: int64(end),
 	})
 }
 
 // registration writes down a partition's committed change.
 func (r *recorder) registration(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
-	r.Elections = append(r.Elections, story.Registration{
+	r.Elections = append(r.Elections, eventlog.Registration{
 		At: sinceStart(now), Partition: int32(change.Partition), Before: r.world.stateOf(change.Partition, before),
 		After: r.world.stateOf(change.Partition, &change.State), Kind: electionKind(change.Election),
 	})
 }
 
-func electionKind(k kafka.ElectionKind) story.ElectionKind {
+func electionKind(k kafka.ElectionKind) eventlog.ElectionKind {
 	switch k {
 	case kafka.CleanElection:
-		return story.Clean
+		return eventlog.Clean
 	case kafka.PreferredElection:
-		return story.Preferred
+		return eventlog.Preferred
 	case kafka.UncleanElection:
-		return story.Unclean
+		return eventlog.Unclean
 	case kafka.LastKnownLeaderElection:
-		return story.LastKnownLeader
+		return eventlog.LastKnownLeader
 	case kafka.NoElection:
 	}
-	return story.NoElection
+	return eventlog.NoElection
 }
 
 // brokerChange writes down a committed record about a broker.
 func (r *recorder) brokerChange(now sim.Time, change *kafka.Change) {
-	var what story.BrokerChangeKind
+	var what eventlog.BrokerChangeKind
 	switch change.Kind {
 	case kafka.BrokerRegistered:
-		what = story.Registered
+		what = eventlog.Registered
 	case kafka.BrokerFenced:
-		what = story.Fenced
+		what = eventlog.Fenced
 	case kafka.BrokerUnfenced:
-		what = story.Unfenced
+		what = eventlog.Unfenced
 	case kafka.BrokerInControlledShutdown:
-		what = story.InShutdown
+		what = eventlog.InShutdown
 	case kafka.PartitionChanged, kafka.MinISRChanged:
 		return
 	}
-	r.Brokers = append(r.Brokers, story.BrokerChange{At: sinceStart(now), Broker: int32(change.Broker) - 1, What: what})
+	r.Brokers = append(r.Brokers, eventlog.BrokerChange{At: sinceStart(now), Broker: int32(change.Broker) - 1, What: what})
 }
 
 // group writes down a coordinator's state if it is another one than before.
@@ -252,7 +252,7 @@ func (r *recorder) group(now sim.Time, group int) {
 		return
 	}
 	r.states[group] = is
-	r.Groups = append(r.Groups, story.GroupState{
+	r.Groups = append(r.Groups, eventlog.GroupState{
 		At: sinceStart(now), Group: int32(group), State: is.state.String(), Generation: int32(is.generation),
 	})
 }
@@ -261,7 +261,7 @@ func (r *recorder) group(now sim.Time, group int) {
 // partition at a time.
 func (r *recorder) polled(now sim.Time, i memberID) {
 	m := &r.world.consumers.members[i]
-	var run story.Poll
+	var run eventlog.Poll
 	for k := range m.polled {
 		p := &m.polled[k]
 		partition := int32(r.world.batches[p.batch].partition)
@@ -270,12 +270,12 @@ func (r *recorder) polled(now sim.Time, i memberID) {
 			continue
 		}
 		r.addPoll(run)
-		run = story.Poll{At: sinceStart(now), Member: int32(i), Partition: partition, From: int64(p.offset), To: int64(p.offset) + 1}
+		run = eventlog.Poll{At: sinceStart(now), Member: int32(i), Partition: partition, From: int64(p.offset), To: int64(p.offset) + 1}
 	}
 	r.addPoll(run)
 }
 
-func (r *recorder) addPoll(run story.Poll) {
+func (r *recorder) addPoll(run eventlog.Poll) {
 	if run.From < run.To && r.takes() {
 		r.Polls = append(r.Polls, run)
 	}
@@ -286,7 +286,7 @@ func (r *recorder) read(at sim.Time, i memberID, p *polledRecord) {
 	if !r.takes() {
 		return
 	}
-	r.Reads = append(r.Reads, story.Read{
+	r.Reads = append(r.Reads, eventlog.Read{
 		At: sinceStart(at), Member: int32(i), Record: int32(p.record), Partition: int32(r.world.batches[p.batch].partition), Offset: int64(p.offset),
 	})
 }
@@ -298,7 +298,7 @@ func (r *recorder) failure(now sim.Time, i memberID, p *polledRecord) {
 	if !known {
 		at = len(r.Failures)
 		r.failed[key] = at
-		r.Failures = append(r.Failures, story.Failure{
+		r.Failures = append(r.Failures, eventlog.Failure{
 			First: sinceStart(now), Record: int32(p.record), Partition: int32(r.world.batches[p.batch].partition), Offset: int64(p.offset),
 		})
 	}
@@ -317,7 +317,7 @@ func (r *recorder) commit(at sim.Time, m *message, code groups.GroupError) {
 	}
 	for k := range m.parts {
 		if r.takes() {
-			r.Commits = append(r.Commits, story.Commit{
+			r.Commits = append(r.Commits, eventlog.Commit{
 				At: sinceStart(at), Group: int32(group), Member: int32(i), Error: words,
 				Partition: int32(r.world.plan.groups[group].partitions[m.parts[k].flat].partition), Offset: int64(m.parts[k].from),
 			})
@@ -326,17 +326,17 @@ func (r *recorder) commit(at sim.Time, m *message, code groups.GroupError) {
 }
 
 // position writes down where a member begins to read a partition.
-func (r *recorder) position(i memberID, o *ownedPartition, offset kafka.Offset, why story.PositionKind) {
-	if why == story.FromReset {
-		why = story.FromLatest
+func (r *recorder) position(i memberID, o *ownedPartition, offset kafka.Offset, why eventlog.PositionKind) {
+	if why == eventlog.FromReset {
+		why = eventlog.FromLatest
 		switch c := &r.world.consumers.members[i].config.Config; {
 		case c.ResetDuration > 0:
-			why = story.FromDuration
+			why = eventlog.FromDuration
 		case c.ResetEarliest:
-			why = story.FromEarliest
+			why = eventlog.FromEarliest
 		}
 	}
-	r.Positions = append(r.Positions, story.Position{
+	r.Positions = append(r.Positions, eventlog.Position{
 		At: sinceStart(r.world.engine.Now()), Member: int32(i), Partition: int32(o.partition), Offset: int64(offset), Why: why,
 	})
 }
@@ -346,38 +346,38 @@ func (r *recorder) drop(i producerID, id recordID, why producer.Outcome) {
 	rec := &r.Records[id]
 	switch why { //nolint:exhaustive // as noteDropped counts them
 	case producer.OutcomeCrashed:
-		rec.End = story.LostClientCrash
+		rec.End = eventlog.LostClientCrash
 	case producer.OutcomeTooLarge:
-		rec.End = story.LostExpired
+		rec.End = eventlog.LostExpired
 	default:
-		rec.End = story.LostBuffer
+		rec.End = eventlog.LostBuffer
 	}
 	held, bytes := r.world.producer[i].machine.Buffered()
-	r.Drops = append(r.Drops, story.Drop{
+	r.Drops = append(r.Drops, eventlog.Drop{
 		At: sinceStart(r.world.engine.Now()), Producer: int32(i), Record: int32(id), Why: outcomeOf(why), Held: int32(held), Bytes: int64(bytes),
 	})
 }
 
-func outcomeOf(o producer.Outcome) story.Outcome {
+func outcomeOf(o producer.Outcome) eventlog.Outcome {
 	switch o {
 	case producer.OutcomeAcked:
-		return story.Acked
+		return eventlog.Acked
 	case producer.OutcomeExpired:
-		return story.Expired
+		return eventlog.Expired
 	case producer.OutcomeRetriesExhausted:
-		return story.RetriesExhausted
+		return eventlog.RetriesExhausted
 	case producer.OutcomeFatal:
-		return story.Fatal
+		return eventlog.Fatal
 	case producer.OutcomeBufferFull:
-		return story.BufferFull
+		return eventlog.BufferFull
 	case producer.OutcomeNoMetadata:
-		return story.NoMetadata
+		return eventlog.NoMetadata
 	case producer.OutcomeTooLarge:
-		return story.TooLarge
+		return eventlog.TooLarge
 	case producer.OutcomeCrashed:
-		return story.Crashed
+		return eventlog.Crashed
 	case producer.OutcomeSplit:
-		return story.Split
+		return eventlog.Split
 	}
 	return 0
 }

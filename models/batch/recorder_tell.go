@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -60,7 +60,7 @@ func (t teller) tellCopy(now sim.Time, rep *replica, from kafka.Offset) {
 }
 
 // tellCut tells that a log lost what it had up to end.
-func (t teller) tellCut(r replicaID, end kafka.Offset, why story.CutKind) {
+func (t teller) tellCut(r replicaID, end kafka.Offset, why eventlog.CutKind) {
 	if t.recorder != nil {
 		t.recorder.cut(r, t.recorder.world.replicas[r].log.end, end, why)
 	}
@@ -111,7 +111,7 @@ func (t teller) tellDisconnect(now sim.Time, i producerID, broker nodeID, silent
 // tellThrottle tells that a broker holds a client back for its quota.
 func (t teller) tellThrottle(now sim.Time, quota string, throttle time.Duration) {
 	if t.recorder != nil && throttle > 0 {
-		t.recorder.Throttles = append(t.recorder.Throttles, story.Throttle{At: sinceStart(now), For: throttle, Quota: quota})
+		t.recorder.Throttles = append(t.recorder.Throttles, eventlog.Throttle{At: sinceStart(now), For: throttle, Quota: quota})
 	}
 }
 
@@ -123,7 +123,7 @@ func (t teller) tellDrop(i producerID, id recordID, why producer.Outcome) {
 }
 
 // tellEnd tells how a record ended.
-func (t teller) tellEnd(id recordID, end story.End) {
+func (t teller) tellEnd(id recordID, end eventlog.End) {
 	if t.recorder != nil {
 		t.recorder.Records[id].End = end
 	}
@@ -172,7 +172,7 @@ func (t teller) tellCommit(at sim.Time, m *message, code groups.GroupError) {
 }
 
 // tellPosition tells where a member begins to read a partition.
-func (t teller) tellPosition(i memberID, o *ownedPartition, offset kafka.Offset, why story.PositionKind) {
+func (t teller) tellPosition(i memberID, o *ownedPartition, offset kafka.Offset, why eventlog.PositionKind) {
 	if t.recorder != nil {
 		t.recorder.position(i, o, offset, why)
 	}
@@ -204,11 +204,11 @@ func (t teller) tellLinkFault(now sim.Time, index int32, sides [2]linkSide) {
 	if t.recorder == nil {
 		return
 	}
-	t.tellFault(now, index, nodeID(story.Nobody), true)
+	t.tellFault(now, index, nodeID(eventlog.Nobody), true)
 	f := &t.recorder.Faults[len(t.recorder.Faults)-1]
 	for s := range sides {
 		if sides[s].allClients {
-			f.Sides[s] = append(f.Sides[s], story.Clients)
+			f.Sides[s] = append(f.Sides[s], eventlog.Clients)
 		}
 		for _, node := range sides[s].nodes {
 			f.Sides[s] = append(f.Sides[s], int32(node))
@@ -217,7 +217,7 @@ func (t teller) tellLinkFault(now sim.Time, index int32, sides [2]linkSide) {
 }
 
 // tellLife tells of a process.
-func (t teller) tellLife(now sim.Time, node nodeID, what story.LifeKind) {
+func (t teller) tellLife(now sim.Time, node nodeID, what eventlog.LifeKind) {
 	if t.recorder != nil {
 		t.recorder.life(now, node, what)
 	}
@@ -252,7 +252,7 @@ func (t teller) tellController(now sim.Time) {
 			r.beats[b] = now // each gets a session
 		}
 	}
-	r.Controllers = append(r.Controllers, story.Controller{At: sinceStart(now), Node: active})
+	r.Controllers = append(r.Controllers, eventlog.Controller{At: sinceStart(now), Node: active})
 }
 
 // tellChange tells of a committed record of the metadata log.

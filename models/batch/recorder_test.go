@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // followed runs a replication with and without a recorder and returns both results
 // and the story.
-func followed(t *testing.T, spec *scenarios.Spec, number int) (plain, told result.Replication, s *story.Story) {
+func followed(t *testing.T, spec *scenarios.Spec, number int) (plain, told result.Replication, s *eventlog.Story) {
 	t.Helper()
 	plane, err := New(spec)
 	if err != nil {
@@ -63,17 +63,17 @@ func TestARecorderChangesNothing(t *testing.T) {
 }
 
 // checkStory compares a story with the counts of its replication.
-func checkStory(t *testing.T, rep result.Replication, s *story.Story) {
+func checkStory(t *testing.T, rep result.Replication, s *eventlog.Story) {
 	t.Helper()
 	o := outcome{t, rep}
-	ends := map[story.End]int{}
+	ends := map[eventlog.End]int{}
 	for i := range s.Records {
 		// The ledger counts a record once, and not again for each copy that a consumer writes.
 		if r := &s.Records[i]; !s.Producers[r.Producer].OfMember {
 			ends[r.End]++
 		}
 	}
-	for _, e := range append(story.Losses(), story.Delivered, story.InFlight) {
+	for _, e := range append(eventlog.Losses(), eventlog.Delivered, eventlog.InFlight) {
 		if want := int(o.value(e.Metric())); ends[e] != want {
 			t.Errorf("the story has %d records that ended as %s, the ledger %d", ends[e], e.Metric(), want)
 		}
@@ -95,11 +95,11 @@ func checkStory(t *testing.T, rep result.Replication, s *story.Story) {
 	for i := range s.Elections {
 		if e := &s.Elections[i]; !s.Partitions[e.Partition].Internal {
 			switch e.Kind {
-			case story.Clean, story.Preferred:
+			case eventlog.Clean, eventlog.Preferred:
 				clean++
-			case story.Unclean, story.LastKnownLeader:
+			case eventlog.Unclean, eventlog.LastKnownLeader:
 				unclean++
-			case story.NoElection:
+			case eventlog.NoElection:
 			}
 		}
 	}
@@ -111,7 +111,7 @@ func checkStory(t *testing.T, rep result.Replication, s *story.Story) {
 }
 
 // checkAppends: each batch that a leader appended is written down as often.
-func checkAppends(t *testing.T, s *story.Story) {
+func checkAppends(t *testing.T, s *eventlog.Story) {
 	t.Helper()
 	appends := make([]int32, len(s.Batches))
 	for i := range s.Appends {

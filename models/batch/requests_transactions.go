@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -356,7 +356,7 @@ func (w *requests) onTransactionCheck(now sim.Time, i producerID) {
 	if _, standing := w.coordinator(now, i, noNode); standing == coordinates {
 		w.warnOfSlowPoll(i)
 		if r := w.recorder; r != nil {
-			r.Timeouts = append(r.Timeouts, story.TransactionTimeout{At: sinceStart(now), Producer: int32(i), Epoch: w.transactions.of[i].number})
+			r.Timeouts = append(r.Timeouts, eventlog.TransactionTimeout{At: sinceStart(now), Producer: int32(i), Epoch: w.transactions.of[i].number})
 		}
 		w.abortTransaction(now, i)
 	}

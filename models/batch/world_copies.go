@@ -3,14 +3,14 @@ package batch
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // originals are the records that groups have copied.
 type originals struct {
 	of   []original  // by copy
-	ends []story.End // by record, once the ledger is closed; empty: no group copies anything
+	ends []eventlog.End // by record, once the ledger is closed; empty: no group copies anything
 }
 
 // An original is a record and the group that has copied it; -1: there is none.
@@ -46,7 +46,7 @@ func (w *world) leaveToRetries() {
 }
 
 // ended remembers how a record has ended, if that matters to others.
-func (o *originals) ended(r recordID, end story.End) {
+func (o *originals) ended(r recordID, end eventlog.End) {
 	if len(o.ends) > 0 {
 		o.ends[r] = end
 	}
@@ -57,7 +57,7 @@ func (o *originals) ended(r recordID, end story.End) {
 type passage struct {
 	through uint32
 	retried uint32 // groups that have only copied it to try it again
-	end     story.End
+	end     eventlog.End
 	lost    recordID // the copy, or copy of a copy, that ended in that way; 0: none did
 }
 
@@ -107,22 +107,22 @@ func (w *world) passages(copiers []uint32) []passage {
 			p.retried |= 1 << w.plan.groups[from.group].bit
 		}
 		lost := recordID(id)
-		if w.originals.ends[id] == story.Delivered {
+		if w.originals.ends[id] == eventlog.Delivered {
 			lost = all[id].lost
 		}
 		switch end := all[id].last(w.originals.ends[id], copiers[w.plan.copiesTo(from.group)]); end { //nolint:exhaustive // the others are read again
-		case story.Delivered:
+		case eventlog.Delivered:
 			p.through |= 1 << w.plan.groups[from.group].bit
-		case story.LostAcked, story.LostUnconfirmed, story.LostRetention, story.LostSkipped:
+		case eventlog.LostAcked, eventlog.LostUnconfirmed, eventlog.LostRetention, eventlog.LostSkipped:
 			p.end, p.lost = end, lost
-		case story.LostExpired:
+		case eventlog.LostExpired:
 			// Only an exactly-once group reads the input of an aborted transaction again.
 			if all[id].end == end || from.timedOut && w.plan.spec.Groups[from.group].Delivery != scenarios.ExactlyOnce {
 				p.end, p.lost = end, lost
 			}
-		case story.LostClientCrash:
+		case eventlog.LostClientCrash:
 			if w.plan.spec.Groups[from.group].Delivery == scenarios.AtMostOnce { // nobody reads it again
-				p.end, p.lost = story.LostSkipped, 0
+				p.end, p.lost = eventlog.LostSkipped, 0
 			}
 		}
 	}
@@ -130,13 +130,13 @@ func (w *world) passages(copiers []uint32) []passage {
 }
 
 // last is the end of a record with its copies, of which some groups make one.
-func (p *passage) last(own story.End, copiers uint32) story.End {
+func (p *passage) last(own eventlog.End, copiers uint32) eventlog.End {
 	copiers |= p.retried
 	switch {
-	case own != story.Delivered || p.through&copiers == copiers:
+	case own != eventlog.Delivered || p.through&copiers == copiers:
 		return own
-	case p.end != story.Unsettled:
+	case p.end != eventlog.Unsettled:
 		return p.end
 	}
-	return story.InFlight
+	return eventlog.InFlight
 }

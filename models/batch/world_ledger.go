@@ -3,17 +3,17 @@ package batch
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // A fateCount says how many records of a producer met which end.
 type fateCount struct {
-	ends                               [story.LostSkipped + 1]int64
+	ends                               [eventlog.LostSkipped + 1]int64
 	acked, truncated, phantom, written int64
 }
 
 // end gives a record its end.
-func (w *world) end(c *fateCount, r recordID, end story.End) {
+func (w *world) end(c *fateCount, r recordID, end eventlog.End) {
 	c.ends[end]++
 	w.originals.ended(r, end)
 	w.tellEnd(r, end)
@@ -23,10 +23,10 @@ func (w *world) end(c *fateCount, r recordID, end story.End) {
 // application got an error.
 func (w *world) endAborted(c *fateCount, r recordID, b *batchState) {
 	if !b.timedOut {
-		w.end(c, r, story.LostClientCrash)
+		w.end(c, r, eventlog.LostClientCrash)
 		return
 	}
-	w.end(c, r, story.LostExpired)
+	w.end(c, r, eventlog.LostExpired)
 	if int(r) < len(w.originals.of) {
 		w.originals.of[r].timedOut = true
 	}
@@ -59,7 +59,7 @@ func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
 func (w *world) settle() []fateCount {
 	counts := make([]fateCount, len(w.plan.spec.Producers))
 	if len(counts) > w.plan.own {
-		w.originals.ends = make([]story.End, len(w.records))
+		w.originals.ends = make([]eventlog.End, len(w.records))
 		w.leaveToRetries()
 	}
 	for i := range w.producer {
@@ -69,7 +69,7 @@ func (w *world) settle() []fateCount {
 				w.globalBatch(producerID(i), producer.BatchID(local)) // its final number of records
 			}
 		}
-		counts[w.plan.producers[i].producer].ends[story.InFlight] += int64(p.machine.Waiting() + len(p.stint.held))
+		counts[w.plan.producers[i].producer].ends[eventlog.InFlight] += int64(p.machine.Waiting() + len(p.stint.held))
 	}
 	for p := range w.plan.partitions {
 		if !w.plan.topics[w.plan.partitions[p].topic].internal {
@@ -84,8 +84,8 @@ func (w *world) settle() []fateCount {
 	}
 	for i := range w.observed.producers {
 		o := &w.observed.producers[i]
-		counts[i].ends[story.LostExpired] += o.tooLarge
-		counts[i].ends[story.LostClientCrash] += o.crashed
+		counts[i].ends[eventlog.LostExpired] += o.tooLarge
+		counts[i].ends[eventlog.LostClientCrash] += o.crashed
 	}
 	w.followCopies(counts)
 	return counts
@@ -117,11 +117,11 @@ func (w *world) settleLog(counts []fateCount, p kafka.PartitionID) {
 			case b.aborted && (missing != 0 || mask == 0):
 				w.endAborted(c, r, b)
 			case missing == 0:
-				w.end(c, r, story.Delivered)
+				w.end(c, r, eventlog.Delivered)
 			case w.passedBy(p, e.base+k, missing, passed):
-				w.end(c, r, story.LostSkipped)
+				w.end(c, r, eventlog.LostSkipped)
 			default:
-				w.end(c, r, story.InFlight)
+				w.end(c, r, eventlog.InFlight)
 			}
 			k++
 		}
@@ -194,21 +194,21 @@ func (w *world) settleBatch(c *fateCount, b *batchState) {
 	for r := b.first; r >= 0; r = w.records[r].next {
 		switch {
 		case mask != 0 && w.records[r].done&mask == mask, b.retired && mask == 0:
-			w.end(c, r, story.Delivered)
+			w.end(c, r, eventlog.Delivered)
 		case b.aborted:
 			w.endAborted(c, r, b)
 		case b.retired:
-			w.end(c, r, story.LostRetention)
+			w.end(c, r, eventlog.LostRetention)
 		case b.fate == fateOpen:
-			w.end(c, r, story.InFlight)
+			w.end(c, r, eventlog.InFlight)
 		case b.fate == fateFailed:
-			w.end(c, r, story.LostExpired)
+			w.end(c, r, eventlog.LostExpired)
 		case b.fate == fateCrashed:
-			w.end(c, r, story.LostClientCrash)
+			w.end(c, r, eventlog.LostClientCrash)
 		case confirmed:
-			w.end(c, r, story.LostAcked)
+			w.end(c, r, eventlog.LostAcked)
 		default:
-			w.end(c, r, story.LostUnconfirmed)
+			w.end(c, r, eventlog.LostUnconfirmed)
 		}
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
-	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -48,10 +48,10 @@ func (w *world) producerSheet(s *tally.Sheet) {
 		o := &w.observed.producers[p]
 		s.Producers = append(s.Producers, tally.Producer{
 			Records: tally.Records{
-				Generated: o.generated, Acked: c.acked, Delivered: c.ends[story.Delivered],
-				LostAcked: c.ends[story.LostAcked], LostBuffer: o.buffer, LostExpired: c.ends[story.LostExpired],
-				LostUnconfirmed: c.ends[story.LostUnconfirmed], LostClientCrash: c.ends[story.LostClientCrash],
-				LostRetention: c.ends[story.LostRetention], LostSkipped: c.ends[story.LostSkipped], InFlight: c.ends[story.InFlight],
+				Generated: o.generated, Acked: c.acked, Delivered: c.ends[eventlog.Delivered],
+				LostAcked: c.ends[eventlog.LostAcked], LostBuffer: o.buffer, LostExpired: c.ends[eventlog.LostExpired],
+				LostUnconfirmed: c.ends[eventlog.LostUnconfirmed], LostClientCrash: c.ends[eventlog.LostClientCrash],
+				LostRetention: c.ends[eventlog.LostRetention], LostSkipped: c.ends[eventlog.LostSkipped], InFlight: c.ends[eventlog.InFlight],
 				Truncated: c.truncated, Phantom: c.phantom, DuplicatedWrite: c.written,
 			},
 			Bound: bounds[p], Latency: &w.observed.latency[p], Throttled: w.quotas.producers[p].Throttled(w.engine.Now()),

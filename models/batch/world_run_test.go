@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // TestARunnerTakesNothingAlongButMemory: which runner a price gets is chance, so that its result must be

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/large"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -35,7 +35,7 @@ func BenchmarkDay(b *testing.B) {
 				b.Fatal(problems)
 			}
 			spec.Faults = spec.Faults[3:]
-			r := New(spec).NewRunner(price.NewMarket(spec, price.Options{Incidents: 12, Workers: 2}))
+			r := New(spec).NewRunner(impact.NewMarket(spec, impact.Options{Incidents: 12, Workers: 2}))
 			for number := range 2 { // which buys the prices
 				if _, err := r.Run(context.Background(), number); err != nil {
 					b.Fatal(err)

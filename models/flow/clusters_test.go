@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/models/price"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // stock has what the days of these tests have simulated, for those that are alike in it.
-var stock price.Stock //nolint:gochecknoglobals // tests have nothing else in common
+var stock impact.Stock //nolint:gochecknoglobals // tests have nothing else in common
 
 // runDay runs the first replication of a day that a test has written.
 func runDay(t *testing.T, text string, set ...scenarios.Override) result.Replication {
@@ -27,7 +27,7 @@ func runDay(t *testing.T, text string, set ...scenarios.Override) result.Replica
 	if what, _ := Lacks(spec); what != "" {
 		t.Fatal(what)
 	}
-	out, err := New(spec).NewRunner(price.NewMarket(spec, price.Options{Incidents: 12, Workers: 2, Stock: &stock})).Run(context.Background(), 0)
+	out, err := New(spec).NewRunner(impact.NewMarket(spec, impact.Options{Incidents: 12, Workers: 2, Stock: &stock})).Run(context.Background(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}

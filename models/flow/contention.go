@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -113,7 +113,7 @@ const negligibleShare = 5e-4
 // A contendedSample is the latencies of a topic's clients under a contention.
 type contendedSample struct {
 	*contention
-	price.Quiet
+	impact.Quiet
 }
 
 // contended samples the latencies of a topic's clients under each kind of contention that occurred.
@@ -133,7 +133,7 @@ func (d *day) contended(topic int) (all []contendedSample, err error) {
 		if c.records < least {
 			continue
 		}
-		q, err := d.market.Copying(d.ctx, topic, d.rateOf(topic, c.first), price.Copy{
+		q, err := d.market.Copying(d.ctx, topic, d.rateOf(topic, c.first), impact.Copy{
 			Rate: unit.ByteRate(c.rate / c.records), Peers: int(math.Round(c.peers / c.records)), Fetchers: int(math.Round(c.fetchers / c.peers)),
 			Partitions: int(math.Round(c.replicas / c.records)), Behind: kind == sharedFetcher, Throttled: c.throttled > c.records/2,
 		})
@@ -158,7 +158,7 @@ func (d *day) contendedWrites(producer int) (records float64, err error) {
 		}
 		latency := all[i].Produce[d.place(producer)]
 		d.writers[producer].latency.Blend(latency, 1, n)
-		if records += n; n >= 1 && all[i].time > float64(copyStep) && latency.Max() > int64(price.SaturatedLatency) {
+		if records += n; n >= 1 && all[i].time > float64(copyStep) && latency.Max() > int64(impact.SaturatedLatency) {
 			d.warnings = append(d.warnings, "producer "+d.spec.Producers[producer].Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
 				"and records may expire; throttle the replication, or simulate some minutes with --plane batch")
 		}

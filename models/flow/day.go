@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/nodes"
-	"github.com/kafkasim/kafkasim/models/price"
-	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -21,7 +21,7 @@ type day struct {
 	*plan
 	streams    []stream // the plan's, with what this replication drops
 	ctx        context.Context
-	market     *price.Market
+	market     *impact.Market
 	seed       uint64
 	cluster    cluster
 	draws      rng.Stream // of incidents
@@ -53,7 +53,7 @@ type day struct {
 // lostRecords are what incidents did to a producer's records, and how many acknowledged ones they can cost at most.
 type lostRecords struct{ acked, truncated, phantom, written, unconfirmed, atRisk float64 }
 
-func (p *plan) newDay(ctx context.Context, market *price.Market, seed uint64) *day {
+func (p *plan) newDay(ctx context.Context, market *impact.Market, seed uint64) *day {
 	own := *p
 	own.spec = failures.Of(p.spec, seed)
 	p = &own
@@ -129,7 +129,7 @@ func (d *day) meet(x *incident) error {
 		first := int32(d.cluster.first[topic])
 		end := first + int32(d.spec.Topics[topic].Partitions)
 		faults, brokers := x.faults(numbers, first, end)
-		ask := price.Incident{Topic: topic, Faults: faults, Brokers: brokers, Rate: d.rateOf(topic, at), Kept: min(d.past+at.Sub(0), d.spec.Topics[topic].Config.RetentionTime), Rack: x.rack(&d.cluster)}
+		ask := impact.Incident{Topic: topic, Faults: faults, Brokers: brokers, Rate: d.rateOf(topic, at), Kept: min(d.past+at.Sub(0), d.spec.Topics[topic].Config.RetentionTime), Rack: x.rack(&d.cluster)}
 		ask.Classes, ask.Led = d.hit(classes[:n])
 		if d.first == nil {
 			d.first = &Drawn{ask, draw}
@@ -165,7 +165,7 @@ func (d *day) meet(x *incident) error {
 }
 
 // hit is which partitions of a topic an incident hits, and the share of all that its brokers lead.
-func (d *day) hit(classes []hitClass) (hit []price.Class, led float64) {
+func (d *day) hit(classes []hitClass) (hit []impact.Class, led float64) {
 	for i := range classes {
 		c := &classes[i]
 		if hit = append(hit, c.class); c.class[0] != 0 {
@@ -185,7 +185,7 @@ func (d *day) rateOf(topic int, at sim.Time) unit.Rate {
 }
 
 // elsewhere is after how long a topic takes writes in partitions of other classes than one.
-func (d *day) elsewhere(classes []hitClass, outcomes []price.Outcome, one int) time.Duration {
+func (d *day) elsewhere(classes []hitClass, outcomes []impact.Outcome, one int) time.Duration {
 	hit, soonest := 0, scenarios.Forever
 	for i := range classes {
 		hit += len(classes[i].partitions)
@@ -200,7 +200,7 @@ func (d *day) elsewhere(classes []hitClass, outcomes []price.Outcome, one int) t
 }
 
 // suffer takes an outcome into the partitions of its class. Others take writes elsewhere, after so long.
-func (d *day) suffer(at sim.Time, class *hitClass, o *price.Outcome, elsewhere time.Duration, draw int) {
+func (d *day) suffer(at sim.Time, class *hitClass, o *impact.Outcome, elsewhere time.Duration, draw int) {
 	t, n := &d.topics[class.topic], float64(len(class.partitions))
 	ends, last := d.ends()
 	slowest := o.UnderReplicated
@@ -355,7 +355,7 @@ func (d *day) loseUnconfirmed(p int32, at sim.Time, records float64) {
 }
 
 // withhold keeps a partition's records from the groups that read it.
-func (d *day) withhold(p int32, at sim.Time, o *price.Outcome, draw int) {
+func (d *day) withhold(p int32, at sim.Time, o *impact.Outcome, draw int) {
 	d.scraper.hit(p, at, o)
 	topic, number := d.cluster.topicOf(p)
 	reader := 0
@@ -401,7 +401,7 @@ func (d *day) givenUp(topic int, back sim.Time) sim.Time {
 // troubleOf is what the readers of one group meet in a partition; false: nothing that
 // they would notice. Where they had not read all that a leader had when it fell silent, that waits until
 // they have an answer, and nothing else but what they wait for anyway.
-func (d *day) troubleOf(at sim.Time, r *price.Read, written time.Duration) (x trouble, some bool) {
+func (d *day) troubleOf(at sim.Time, r *impact.Read, written time.Duration) (x trouble, some bool) {
 	x, some = waitsOf(at, r.Readers, r.Lags, written)
 	if r.Unread.None() {
 		return x, some
@@ -416,7 +416,7 @@ func (d *day) troubleOf(at sim.Time, r *price.Read, written time.Duration) (x tr
 }
 
 // waitsOf is for how long readers wait.
-func waitsOf(at sim.Time, readers, lags []price.Span, written time.Duration) (x trouble, some bool) {
+func waitsOf(at sim.Time, readers, lags []impact.Span, written time.Duration) (x trouble, some bool) {
 	x.from, x.hidden = sim.Never, sim.Never
 	for i, reader := range readers {
 		if reader.To <= reader.From {
@@ -441,9 +441,9 @@ func waitsOf(at sim.Time, readers, lags []price.Span, written time.Duration) (x 
 // waitBehind lets whole partitions wait at acks=all: a broker answers the requests of one
 // connection in turn, so that a client waits for all that it has sent to the leader of one
 // that waits (shared design, "the truth model gives times").
-func (d *day) waitBehind(at sim.Time, classes []hitClass, outcomes []price.Outcome) {
+func (d *day) waitBehind(at sim.Time, classes []hitClass, outcomes []impact.Outcome) {
 	topic := classes[0].topic
-	until := make([]price.Span, len(d.cluster.hosts)) // by leader
+	until := make([]impact.Span, len(d.cluster.hosts)) // by leader
 	hit := map[int32]bool{}
 	for i := range classes {
 		for _, p := range classes[i].partitions {
@@ -466,7 +466,7 @@ func (d *day) waitBehind(at sim.Time, classes []hitClass, outcomes []price.Outco
 			p := int32(d.cluster.first[topic] + n)
 			if wait := until[d.cluster.leads(p, at)-1]; wait.To > wait.From && !hit[p] {
 				d.noteWait(unanswered{span{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.share(n)})
-				d.withhold(p, at, &price.Outcome{Writes: wait, Reads: d.allWait(topic, wait)}, 0)
+				d.withhold(p, at, &impact.Outcome{Writes: wait, Reads: d.allWait(topic, wait)}, 0)
 			}
 		}
 	}
@@ -483,12 +483,12 @@ func (d *day) patience(topic int) time.Duration {
 }
 
 // allWait is that each group that reads a topic waits as long as its writers.
-func (d *day) allWait(topic int, span price.Span) []price.Read {
-	var reads []price.Read
+func (d *day) allWait(topic int, span impact.Span) []impact.Read {
+	var reads []impact.Read
 	for g := range d.spec.Groups {
 		for _, t := range d.spec.Groups[g].Topics {
 			if t == topic {
-				reads = append(reads, price.Read{Readers: []price.Span{span}})
+				reads = append(reads, impact.Read{Readers: []impact.Span{span}})
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -17,7 +17,7 @@ type desertion struct {
 }
 
 // desert notes that an incident has left a cluster without a broker.
-func (d *day) desert(x *incident, outcomes []price.Outcome) {
+func (d *day) desert(x *incident, outcomes []impact.Outcome) {
 	longest := time.Duration(0)
 	for i := range outcomes {
 		longest = max(longest, outcomes[i].Leaderless)

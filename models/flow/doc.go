@@ -1,6 +1,6 @@
 // Package flow runs a day: rates instead of records, hours in a moment. It counts volumes
 // (backlogs, buffers, bytes, members) and asks the batch plane for times, by way of
-// models/price: nobody writes Kafka's rules a second time.
+// models/impact: nobody writes Kafka's rules a second time.
 //
 // A day is one replication. Nothing in it ticks; each part goes through the whole day by itself
 // and hands on what the next one needs:

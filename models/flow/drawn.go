@@ -3,14 +3,14 @@ package flow
 import (
 	"context"
 
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // Drawn is an incident that a day took its times from: the truth model can be asked to
-// simulate it again (price.Market.Replay).
+// simulate it again (impact.Market.Replay).
 type Drawn struct {
-	Incident price.Incident
+	Incident impact.Incident
 	Draw     int
 }
 

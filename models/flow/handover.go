@@ -3,7 +3,7 @@ package flow
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/flow/crew"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -15,7 +15,7 @@ func (g *readers) takeMoves() {
 		v := &g.crew.Moves[k]
 		x := &g.parts[v.Partition]
 		if v.Owns && x.owner != noOwner && g.crew.Members[x.owner].Frozen { // who has not heard of it
-			g.abandon(&crew.Move{At: v.At, Partition: v.Partition, Member: x.owner, Commit: sim.Never})
+			g.abandon(&rebalance.Move{At: v.At, Partition: v.Partition, Member: x.owner, Commit: sim.Never})
 		}
 		switch {
 		case v.Owns && x.owner == noOwner:
@@ -31,7 +31,7 @@ func (g *readers) takeMoves() {
 
 // abandon takes a partition from its owner. What that had processed and not committed is
 // read again.
-func (g *readers) abandon(v *crew.Move) {
+func (g *readers) abandon(v *rebalance.Move) {
 	x, m := &g.parts[v.Partition], &g.members[v.Member]
 	if x.since == sim.Never { // it was read until now
 		g.apart = true
@@ -55,7 +55,7 @@ func (g *readers) abandon(v *crew.Move) {
 // Java member that lives gives partitions up between polls only, so that it has nothing in
 // hand (ConsumerCoordinator.onJoinPrepare, in poll); one of franz-go, or one that was
 // frozen, goes on with it. Of one that died the rest was never begun.
-func (g *readers) handBack(v *crew.Move, m *reader, share float64, left []layer) []layer {
+func (g *readers) handBack(v *rebalance.Move, m *reader, share float64, left []layer) []layer {
 	lives := g.crew.Members[v.Member].Up
 	done := 1.0
 	if !lives && m.until > m.begun {
@@ -116,7 +116,7 @@ func (g *readers) shareOf(p int32, m *reader) float64 {
 // commit, beside the poll in hand, and when that was. A cooperative Java member commits
 // before it joins again, and goes on with its partitions until it hears which it keeps;
 // commits are refused meanwhile.
-func (g *readers) uncommitted(m *reader, v *crew.Move) (done float64, since sim.Time) {
+func (g *readers) uncommitted(m *reader, v *rebalance.Move) (done float64, since sim.Time) {
 	since = m.lastCommit(g, v.At)
 	switch {
 	case v.Commit != sim.Never && g.spec.HasWarmups(): // Kafka Streams commits a task when it revokes it

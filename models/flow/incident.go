@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -59,7 +59,7 @@ func (x *incident) meets(b *breakage, c *cluster) bool {
 // A hitClass is the partitions of a topic that an incident hits alike.
 type hitClass struct {
 	topic      int
-	class      price.Class
+	class      impact.Class
 	partitions []int32
 	kept       []bool          // by stream: whose acknowledged records the incident cannot take
 	early      []time.Duration // by partition: how much sooner than the topic's last it is back in sync; nil if none is
@@ -129,7 +129,7 @@ func count(marks []int, of int) int {
 
 // classOf numbers the brokers of a partition's replicas within the incident. Which follower is next decides whether
 // the new leader is hit too, where brokers fail one after the other.
-func classOf(marks, first []int, apart bool) price.Class {
+func classOf(marks, first []int, apart bool) impact.Class {
 	class := make([]byte, len(marks))
 	used := make([]int, len(first))
 	for i, m := range marks {
@@ -139,12 +139,12 @@ func classOf(marks, first []int, apart bool) price.Class {
 		}
 	}
 	if apart && class[0] != 0 && slices.Contains(class, 0) {
-		return price.Class(class)
+		return impact.Class(class)
 	}
 	slices.SortFunc(class[1:], func(a, b byte) int { // brokers that are hit first, ascending
 		return int(a-1) - int(b-1)
 	})
-	return price.Class(class)
+	return impact.Class(class)
 }
 
 // faults returns the incident as the batch model simulates it for the partitions from first to end-1. A broker
@@ -247,7 +247,7 @@ func (x *incident) slowest(c *cluster, partitions []int32) int32 {
 // resampleOffline replaces the outcomes of the classes that lost all replicas. The brokers of a sampled
 // incident are down until the topic's slowest partition has caught up, but these partitions have a
 // leader as soon as their own replicas are back.
-func (d *day) resampleOffline(x *incident, topic *price.Incident, numbers []int, classes []hitClass, outcomes []price.Outcome, draw int) error {
+func (d *day) resampleOffline(x *incident, topic *impact.Incident, numbers []int, classes []hitClass, outcomes []impact.Outcome, draw int) error {
 	var offline []int
 	var partitions []int32
 	own := *topic

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -15,7 +15,7 @@ func BenchmarkKeystone(b *testing.B) {
 	if len(problems) > 0 {
 		b.Fatal(problems)
 	}
-	r := New(spec).NewRunner(price.NewMarket(spec, price.Options{Incidents: 12, Workers: 2}))
+	r := New(spec).NewRunner(impact.NewMarket(spec, impact.Options{Incidents: 12, Workers: 2}))
 	if _, err := r.Run(context.Background(), 0); err != nil {
 		b.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/services/lapse"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -20,7 +20,7 @@ type pace struct {
 	commits float64 // seconds of a commit on a record
 
 	calls   float64      // seconds for which a member waits for services with a record, now
-	called  []lapse.Pace // from now on; nil: it calls none
+	called  []timelapse.Pace // from now on; nil: it calls none
 	callers float64      // members that can at a time
 }
 
@@ -54,7 +54,7 @@ func (g *readers) commit() time.Duration { return g.pace.commit }
 
 // waitsFor is for how many seconds a member waits for services with a record, beyond its own work. Those who run share
 // what services can do.
-func (g *readers) waitsFor(x *lapse.Pace) float64 {
+func (g *readers) waitsFor(x *timelapse.Pace) float64 {
 	return max(0, max(x.One, x.All*min(1, float64(g.seen.up)/g.pace.callers))-g.pace.work/g.pace.threads)
 }
 

@@ -3,10 +3,10 @@ package flow
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/services/lapse"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -31,7 +31,7 @@ type plan struct {
 	past       time.Duration   // for how long the clusters had been there before the start
 	age        time.Duration   // the start is a random instant of so long a life of the clusters; 0 if it is their beginning
 	links      []time.Duration // by cluster: a message's way between a client and a broker, with its handling
-	services   *lapse.Plan     // nil: there are none
+	services   *timelapse.Plan     // nil: there are none
 }
 
 // gridPoints is about how many points the time lines of a load have.
@@ -46,7 +46,7 @@ func Sharing(spec *scenarios.Spec, keyed *workload.Shares) *Plane {
 	step := max((spec.Duration/gridPoints + time.Second - 1).Truncate(time.Second), time.Second)
 	p.plan.grid = result.Grid{Step: step, Count: result.MostInstants(spec, step)}
 	if len(spec.Services) > 0 {
-		p.plan.services = lapse.NewPlan(spec)
+		p.plan.services = timelapse.NewPlan(spec)
 	}
 	for i := range spec.Producers {
 		p.plan.writers = append(p.plan.writers, writer{

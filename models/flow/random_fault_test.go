@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/failures"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -36,7 +36,7 @@ faults:
 		t.Fatal(lacking)
 	}
 	const number = 2 // in which brokers crash seven times
-	market := price.NewMarket(spec, price.Options{Incidents: 4, Workers: 1})
+	market := impact.NewMarket(spec, impact.Options{Incidents: 4, Workers: 1})
 	drawn, err := New(spec).NewRunner(market).Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)

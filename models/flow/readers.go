@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/crew"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
@@ -19,7 +19,7 @@ type readers struct {
 	streams []reading
 	parts   []readPart
 	members []reader
-	crew    *crew.Crew
+	crew    *rebalance.Crew
 	least   time.Duration // that a step takes while members only work off what comes
 	adrift  bool          // its members find no coordinator, or leave as fast as they come
 	busy    []int32       // members that have a backlog
@@ -123,7 +123,7 @@ func newReaders(spec *scenarios.Spec, group int, streams []stream, link time.Dur
 	g.brought, g.open, g.heavy = make([]float64, len(g.streams)), make([]float64, len(g.streams)), make([]float64, len(g.streams))
 	g.missed, g.size = make([]float64, len(g.streams)), g.recordSize()
 	g.ends, g.link, g.pace = make([]readEnd, len(g.streams)), link, paceOf(config, link)
-	g.crew = crew.New(config, &spec.Clusters[config.Cluster], topics, link)
+	g.crew = rebalance.New(config, &spec.Clusters[config.Cluster], topics, link)
 	g.adrift = !spec.Clusters[config.Cluster].GroupsStart()
 	g.state = g.newKeeper()
 	g.logs = g.newLogs(spec, seed)

@@ -14,7 +14,7 @@ import (
 
 // interruptRecovery ends the log recoveries that a new breakage cuts short, and reports whether there
 // was one. Kafka deletes the clean-shutdown marker when it begins to load its logs, so the next start
-// recovers again even after an orderly stop (models/kafka/README.md A.11).
+// recovers again even after an orderly stop (docs/kafka.md A.11).
 func interruptRecovery(earlier []breakage, b *breakage) (interrupted bool) {
 	if b.kind == scenarios.BrokerPause {
 		return false

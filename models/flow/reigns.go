@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -79,7 +79,7 @@ func (c *cluster) leaderFirst(p int32, at sim.Time) []kafka.BrokerID {
 }
 
 // succeed finds who leads the partitions of a topic after an incident that had them elect, and for how long.
-func (d *day) succeed(x *incident, classes []hitClass, outcomes []price.Outcome) {
+func (d *day) succeed(x *incident, classes []hitClass, outcomes []impact.Outcome) {
 	for i := range x.breakages {
 		b := &x.breakages[i]
 		here, back := d.present(b.at), make([]sim.Time, len(d.cluster.hosts)+1)

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/price"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -16,12 +16,12 @@ import (
 // A Runner runs replications. All runners of a scenario share a market.
 type Runner struct {
 	plane   *Plane
-	market  *price.Market
+	market  *impact.Market
 	scraper *scraper // nil: nobody scrapes
 }
 
 // NewRunner returns a runner of p's scenario.
-func (p *Plane) NewRunner(market *price.Market) *Runner { return &Runner{plane: p, market: market} }
+func (p *Plane) NewRunner(market *impact.Market) *Runner { return &Runner{plane: p, market: market} }
 
 // Run runs replication number (from 0) to its end. It returns ctx's error if that ends
 // first, and says in words where the truth model has no price for a fault.

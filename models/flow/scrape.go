@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/models/price"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/scrape"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -34,7 +34,7 @@ type scraper struct {
 // A blow is what an incident did to a partition.
 type blow struct {
 	at sim.Time
-	price.Outcome
+	impact.Outcome
 }
 
 func (s *scraper) begin(d *day) {
@@ -44,7 +44,7 @@ func (s *scraper) begin(d *day) {
 	}
 }
 
-func (s *scraper) hit(p int32, at sim.Time, o *price.Outcome) {
+func (s *scraper) hit(p int32, at sim.Time, o *impact.Outcome) {
 	if s != nil {
 		s.blows[p] = append(s.blows[p], blow{at, *o})
 	}

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/services/lapse"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -17,8 +17,8 @@ import (
 
 // served is the day of the services around Kafka.
 type served struct {
-	*lapse.Day
-	*lapse.Outcome
+	*timelapse.Day
+	*timelapse.Outcome
 }
 
 // offerOf is the rate of a producer's records. Of a service it is what that publishes while all is well.
@@ -32,7 +32,7 @@ func (p *plan) offerOf(producer int) *workload.Curve {
 // serve takes the services through a day whose brokers are broken, and returns that day. Where they have not published
 // what they usually do, it is another one, with the same faults and their records.
 func (d *day) serve(p *plan, turn int) (*day, error) {
-	services := &lapse.Day{
+	services := &timelapse.Day{
 		Plan: d.services, Faults: d.spec.Faults, Seed: d.seed, Acks: make([][]time.Duration, len(d.spec.Services)),
 		Reads: func(g int, from, to sim.Time) float64 {
 			return d.overStreams(g, func(s *stream) float64 { return s.records(from, to) })
@@ -41,7 +41,7 @@ func (d *day) serve(p *plan, turn int) (*day, error) {
 			return p.overStreams(g, func(s *stream) float64 { return s.highest(0, s.curve.End()) })
 		},
 	}
-	services.Steady = func(s *lapse.State) (*lapse.Steady, error) {
+	services.Steady = func(s *timelapse.State) (*timelapse.Steady, error) {
 		return d.market.Steady(d.ctx, d.services, s, services.Acks)
 	}
 	for i := range d.spec.Services {
@@ -104,7 +104,7 @@ func (d *day) offer(producer int, curve *workload.Curve) {
 const ackTimes = 200
 
 // tellOfKafka says how long a service waits for Kafka: for its acknowledgements, or where its buffer is full.
-func (d *day) tellOfKafka(services *lapse.Day, service int) error {
+func (d *day) tellOfKafka(services *timelapse.Day, service int) error {
 	s := &d.spec.Services[service]
 	if s.Publishes == nil {
 		return nil
@@ -114,13 +114,13 @@ func (d *day) tellOfKafka(services *lapse.Day, service int) error {
 		loadEnds, _ := d.ends()
 		for _, waits := range w.together() {
 			if full, ends := w.fills(waits, loadEnds), w.drains(waits, loadEnds); full.to > full.from {
-				services.Waits = append(services.Waits, lapse.Wait{Service: service, From: full.from, Until: ends, To: ends, Share: 1, Patience: w.spec.Config.MaxBlock})
+				services.Waits = append(services.Waits, timelapse.Wait{Service: service, From: full.from, Until: ends, To: ends, Share: 1, Patience: w.spec.Config.MaxBlock})
 			}
 		}
 		return nil
 	}
 	for _, x := range w.waits {
-		services.Waits = append(services.Waits, lapse.Wait{Service: service, From: x.from, Until: x.until, To: x.to, Share: x.share, Patience: w.spec.Config.DeliveryTimeout})
+		services.Waits = append(services.Waits, timelapse.Wait{Service: service, From: x.from, Until: x.until, To: x.to, Share: x.share, Patience: w.spec.Config.DeliveryTimeout})
 	}
 	mean := w.offered(0, w.curve.End()) / d.spec.Duration.Seconds() / float64(d.spec.Topics[w.spec.Topic].Partitions)
 	q, err := d.market.Healthy(d.ctx, w.spec.Topic, unit.Rate(mean), 0)
@@ -146,7 +146,7 @@ func (d *day) serviceSheet(s *tally.Sheet) {
 	s.Requests = slices.Clone(d.served.Requests)
 	for i := range d.spec.Services {
 		v := &d.spec.Services[i]
-		busy := d.during(0, loadEnds, func(x *lapse.Piece) float64 { return x.Busy[i] })
+		busy := d.during(0, loadEnds, func(x *timelapse.Piece) float64 { return x.Busy[i] })
 		s.Services = append(s.Services, tally.Service{Threads: float64(v.Instances*v.Threads) * d.spec.Duration.Seconds(), Busy: busy})
 		if v.Publishes == nil {
 			continue
@@ -164,9 +164,9 @@ func (d *day) serviceSheet(s *tally.Sheet) {
 }
 
 // during is how much of what the services' pieces have falls between two times.
-func (d *day) during(from, to sim.Time, of func(*lapse.Piece) float64) (sum float64) {
+func (d *day) during(from, to sim.Time, of func(*timelapse.Piece) float64) (sum float64) {
 	all := d.served.Pieces
-	first, _ := slices.BinarySearchFunc(all, from, func(x lapse.Piece, at sim.Time) int { return int(x.To - at) })
+	first, _ := slices.BinarySearchFunc(all, from, func(x timelapse.Piece, at sim.Time) int { return int(x.To - at) })
 	for i := first; i < len(all) && all[i].From < to; i++ {
 		x := &all[i]
 		sum += of(x) * float64(min(to, x.To)-max(from, x.From)) / float64(x.To-x.From)
@@ -186,10 +186,10 @@ func (d *day) serviceLines(lines []result.Series) {
 		for caller := range d.spec.Requests {
 			lines[d.places.Requests()].Values[k] += d.services.Requested(caller, before, now) / seconds
 		}
-		lines[d.places.Requests()+1].Values[k] = d.during(before, now, func(x *lapse.Piece) float64 { return x.Answered }) / seconds
+		lines[d.places.Requests()+1].Values[k] = d.during(before, now, func(x *timelapse.Piece) float64 { return x.Answered }) / seconds
 		for i := range d.spec.Services {
 			threads := float64(d.spec.Services[i].Instances * d.spec.Services[i].Threads)
-			lines[d.places.Service(i)].Values[k] = d.during(before, now, func(x *lapse.Piece) float64 { return x.Busy[i] }) / seconds / threads
+			lines[d.places.Service(i)].Values[k] = d.during(before, now, func(x *timelapse.Piece) float64 { return x.Busy[i] }) / seconds / threads
 		}
 	}
 }
@@ -199,7 +199,7 @@ func (d *day) backlogs() []string {
 	var names []string
 	first := sim.Never
 	for i := range d.spec.Services {
-		long := func(b lapse.Backlog) bool { return b.Service == i && b.To.Sub(b.From) > d.grid.Step }
+		long := func(b timelapse.Backlog) bool { return b.Service == i && b.To.Sub(b.From) > d.grid.Step }
 		if at := slices.IndexFunc(d.served.Backlogs, long); at >= 0 {
 			names, first = append(names, d.spec.Services[i].Name), min(first, d.served.Backlogs[at].From)
 		}

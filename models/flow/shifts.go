@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -67,7 +67,7 @@ func (d *day) handOver() error {
 	for shifts := d.cluster.shifts; len(shifts) > 0 && shifts[0].at != sim.Never; {
 		first := shifts[0]
 		topic, _ := d.cluster.topicOf(first.partition)
-		class := hitClass{topic: topic, class: price.Class(append([]byte{1}, make([]byte, len(first.to)-1)...))}
+		class := hitClass{topic: topic, class: impact.Class(append([]byte{1}, make([]byte, len(first.to)-1)...))}
 		for ; len(shifts) > 0 && shifts[0].at == first.at; shifts = shifts[1:] {
 			s := &shifts[0]
 			if of, _ := d.cluster.topicOf(s.partition); of != topic {
@@ -99,9 +99,9 @@ func (d *day) changeLeaders(at sim.Time, class *hitClass) error {
 	t := &d.spec.Topics[class.topic]
 	x := incident{[]breakage{{at: at, kind: scenarios.BrokerStop, away: settles, brokers: d.cluster.placed[class.partitions[0]][:1], fault: &scenarios.Fault{Topic: -1}}}}
 	d.risk(&x, class)
-	o, draw := price.Outcome{Clean: 1}, d.draw()
+	o, draw := impact.Outcome{Clean: 1}, d.draw()
 	if t.ReplicationFactor > t.EffectiveMinISR() {
-		ask := price.Incident{Topic: class.topic, Rate: d.rateOf(class.topic, at), Classes: []price.Class{class.class}}
+		ask := impact.Incident{Topic: class.topic, Rate: d.rateOf(class.topic, at), Classes: []impact.Class{class.class}}
 		ask.Faults, ask.Brokers = x.faults([]int{1}, 0, 0)
 		outcomes, err := d.market.Outcomes(d.ctx, ask, draw)
 		if err != nil {

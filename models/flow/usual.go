@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -169,7 +169,7 @@ func addMore(to, s *stats.Sketch, by float64) {
 
 // A blend is a load at which a group kept up: for how many ns, and how many records came.
 type blend struct {
-	of            *price.Rest
+	of            *impact.Rest
 	times         float64 // as many members
 	time, records float64
 }

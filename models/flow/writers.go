@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/reports/result/tally"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -214,7 +214,7 @@ func (w *writer) room() float64 {
 type detour struct{ leaderless, underMinISR sim.Time }
 
 // detourOf returns the detour around the partitions of a class. Others accept writes after the time elsewhere.
-func (d *day) detourOf(at sim.Time, class *hitClass, o *price.Outcome, elsewhere time.Duration) detour {
+func (d *day) detourOf(at sim.Time, class *hitClass, o *impact.Outcome, elsewhere time.Duration) detour {
 	ends, _ := d.ends()
 	around := detour{sim.Never, sim.Never}
 	if len(class.partitions) < d.spec.Topics[class.topic].Partitions {

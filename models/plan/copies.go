@@ -46,7 +46,7 @@ func (d *Demand) ChooseCopies(objectives []scenarios.Objective) (why string) {
 // as its disks are gone at once: n·λ·(λ·τ)ⁿ⁻¹ times a year, for λ losses of a broker's data a year that each
 // take τ to copy back.
 //
-// Source: the birth-death chain of n copies with parallel repairs, for λ·τ far below 1 (models/chain solves
+// Source: the birth-death chain of n copies with parallel repairs, for λ·τ far below 1 (models/markov solves
 // it exactly).
 func (d *Demand) nines() float64 {
 	lost, refill := scenarios.DataLossesPerYear(scenarios.AWSNVMe), max(d.Refill, time.Hour).Hours()/year.Hours()

@@ -29,7 +29,7 @@ func (d *Demand) Growing(b *Broker, n, more int) Move { return d.moving(b, n, n,
 func (d *Demand) Replacing(b *Broker, n int) Move { return d.moving(b, n, n-1, 1) }
 
 // moving is that of empty brokers beside full ones, in a cluster that had n. A throttle counts the new records of moving
-// partitions too: at a new replica once, and at their leader for every follower (models/kafka/README.md, A.14).
+// partitions too: at a new replica once, and at their leader for every follower (docs/kafka.md, A.14).
 func (d *Demand) moving(b *Broker, n, full, empty int) Move {
 	in, out := d.free(b, n)
 	each, all := float64(empty)/float64(full), float64(full+empty)

@@ -1,6 +1,6 @@
 // Package years says what years of failures cost, as a sum over incidents: how often each kind
 // comes, times what it costs. A day (models/flow) tells the cost, by asking the batch plane; how
-// often several things meet in one replica set is chance alone (models/chain).
+// often several things meet in one replica set is chance alone (models/markov).
 //
 // A Study has kinds of incidents: how often each comes in a run, and some examples with what
 // they cost beyond a quiet time of the same length (window.go runs them as hours of a day).

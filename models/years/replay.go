@@ -4,12 +4,12 @@ import (
 	"context"
 	"math"
 
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 )
 
 // A Replay is an incident that can be simulated again, to look into it.
 type Replay struct {
-	*price.Replay
+	*impact.Replay
 	Cause string
 	Often float64 // such incidents in a run
 }
@@ -35,7 +35,7 @@ func (s *Study) Replay(ctx context.Context, metric string) (*Replay, error) {
 	}
 	x := s.usual(&s.kinds[k], at)
 	if own, note := s.setup.example(x); own != nil {
-		return &Replay{&price.Replay{Spec: own, Named: own, Number: x.number}, s.kinds[k].words(note), s.kinds[k].often}, nil
+		return &Replay{&impact.Replay{Spec: own, Named: own, Number: x.number}, s.kinds[k].words(note), s.kinds[k].often}, nil
 	}
 	drawn, err := s.window(x.faults, x.lasts()).NewRunner(s.market(x)).Counted(ctx, x.number)
 	if err != nil || drawn == nil {

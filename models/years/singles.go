@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -105,7 +105,7 @@ func (s *setup) words(f *scenarios.Fault) string {
 	if each := f.Process.Each; (each == "rack" || each == "cluster") && f.Kind != scenarios.RackLoss { // it takes many brokers
 		return strings.ReplaceAll(f.Kind.String(), "_", " ") + " in a " + each
 	}
-	return strings.TrimSuffix(price.Words([]scenarios.Fault{plain}), " for 0s")
+	return strings.TrimSuffix(impact.Words([]scenarios.Fault{plain}), " for 0s")
 }
 
 // perRun is how often a random fault comes in a run.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -13,12 +13,12 @@ import (
 
 // Options are the choices of a study.
 type Options struct {
-	Market *price.Market // where its days buy what incidents cost
+	Market *impact.Market // where its days buy what incidents cost
 	// Rare is where they buy what several failures at a time cost: hardly two of these are alike, so that
 	// many that are simulated once or twice tell more than one that is simulated often.
-	Rare *price.Market
+	Rare *impact.Market
 	// Fine is where they buy what decides the result: its prices have Finely times as many incidents.
-	Fine *price.Market
+	Fine *impact.Market
 	// Incidents is how many of each kind are simulated, at least 12.
 	Incidents int
 	// Each calls do for 0..n-1, as many at a time as it likes. The result does not depend on it.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // Tell gives the metrics of a result of drawn runs their expected values, which the sum over incidents

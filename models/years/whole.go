@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/chain"
+	"github.com/kafkasim/kafkasim/models/markov"
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -28,14 +28,14 @@ const (
 
 // A way is a replica set that lost all copies in some way.
 type way struct {
-	chain.Path
+	markov.Path
 	set     []int
 	outages []outage
 }
 
 // An outage is what takes copies of a set away.
 type outage struct {
-	chain.Outage
+	markov.Outage
 	fault int
 	kind  scenarios.FaultKind
 	extra time.Duration // that they lack something after they are back
@@ -51,14 +51,14 @@ func (s *Study) addWhole(ctx context.Context) error {
 	for _, sets := range groups {
 		s.sets += len(sets)
 		outages := s.outagesOf(sets)
-		set := chain.Set{Copies: len(sets[0])}
+		set := markov.Set{Copies: len(sets[0])}
 		for i := range outages {
 			set.Outages = append(set.Outages, outages[i].Outage)
 		}
 		if len(sets[0]) < 2 || len(outages) == 0 {
 			continue
 		}
-		paths, rate := chain.Paths(set, cycles, mostCycles, s.setup.spec.Seed)
+		paths, rate := markov.Paths(set, cycles, mostCycles, s.setup.spec.Seed)
 		doubt = cmp.Or(doubt, rate.Doubt())
 		if rate.Value > 0 {
 			rough = max(rough, (rate.Interval.High-rate.Interval.Low)/2/rate.Value)
@@ -68,7 +68,7 @@ func (s *Study) addWhole(ctx context.Context) error {
 		}
 		harmful, harmless = slices.Grow(harmful, len(paths)), slices.Grow(harmless, len(paths))
 		for i, p := range paths {
-			p.Rate *= float64(len(sets)) * float64(s.setup.spec.Duration) / float64(chain.Year)
+			p.Rate *= float64(len(sets)) * float64(s.setup.spec.Duration) / float64(markov.Year)
 			w := way{p, sets[i%len(sets)], outages}
 			if s.setup.harms(&w) {
 				harmful = append(harmful, w)
@@ -109,7 +109,7 @@ func (s *Study) addWays(ctx context.Context, k kind, ways []way) error {
 // destroys says whether a way takes the data of all copies, of partitions that nobody reads: then
 // records are lost for certain.
 func (s *setup) destroys(w *way) bool {
-	return len(s.spec.Groups) == 0 && !slices.ContainsFunc(w.Begun, func(b chain.Begun) bool { return w.outages[b.Outage].kind != scenarios.DiskLoss })
+	return len(s.spec.Groups) == 0 && !slices.ContainsFunc(w.Begun, func(b markov.Begun) bool { return w.outages[b.Outage].kind != scenarios.DiskLoss })
 }
 
 // written is how long a machine keeps records in memory only, at most: the kernel writes pages that are
@@ -163,7 +163,7 @@ func (s *setup) faultsOf(w *way, hour float64) []scenarios.Fault {
 func (s *setup) alikeSets() [][][]int {
 	var groups [][][]int
 	var keys []string
-	for _, set := range chain.Copysets(s.placements[0]) {
+	for _, set := range markov.Copysets(s.placements[0]) {
 		key := s.pattern(set)
 		i := slices.Index(keys, key)
 		if i < 0 {
@@ -213,7 +213,7 @@ func (s *Study) hitsOf(fault int, sets [][]int) []outage {
 	if len(units) == 0 {
 		return nil
 	}
-	yearly := float64(len(units)) * float64(chain.Year) / p.MeanUp() // while it is up
+	yearly := float64(len(units)) * float64(markov.Year) / p.MeanUp() // while it is up
 	extra, quantile := s.extra(fault), quantiles(&p.Duration)
 	outageOf := func(takes []int, kind scenarios.FaultKind, rate float64) outage {
 		o := outage{fault: fault, kind: kind, extra: extra}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/models/price"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -30,7 +30,7 @@ type counted struct {
 }
 
 // run counts a replication of some hours with these faults and no others.
-func (s *Study) run(ctx context.Context, market *price.Market, faults []scenarios.Fault, lasts time.Duration, number int) (flow.Count, counts, error) {
+func (s *Study) run(ctx context.Context, market *impact.Market, faults []scenarios.Fault, lasts time.Duration, number int) (flow.Count, counts, error) {
 	c, err := s.window(faults, lasts).NewRunner(market).Count(ctx, number)
 	if err != nil {
 		return c, nil, err
@@ -55,7 +55,7 @@ func (x *incident) lasts() time.Duration {
 }
 
 // market is where an incident's prices are bought.
-func (s *Study) market(x *incident) *price.Market {
+func (s *Study) market(x *incident) *impact.Market {
 	switch {
 	case len(x.faults) > 1:
 		return s.Rare

@@ -11,17 +11,17 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // A Lab can run replications of a scenario again, one at a time.
 type Lab struct {
 	// Look tells what happened in a replication, from 0; nil where no incident shows it.
-	Look func(ctx context.Context, replication int) (*story.Story, error)
+	Look func(ctx context.Context, replication int) (*eventlog.Story, error)
 	// Follow is Look for a changed scenario.
-	Follow func(ctx context.Context, changed *scenarios.Spec, replication int) (*story.Story, error)
+	Follow func(ctx context.Context, changed *scenarios.Spec, replication int) (*eventlog.Story, error)
 	// Again runs a replication of a changed scenario. Unless full is set, the flow model may leave out the
 	// latency and lag that clients have without any fault, which takes most of its time.
 	Again func(ctx context.Context, changed *scenarios.Spec, replication int, full bool) (*result.Set, error)
@@ -162,7 +162,7 @@ func (s *search) diagnose(ctx context.Context, changed *sample, metric string) *
 		return nil
 	}
 	worst := changed.worst(metric)
-	told, err := explain.Diagnose(changed.sets[worst], changed.spec, metric, 0, func() (*story.Story, error) {
+	told, err := explain.Diagnose(changed.sets[worst], changed.spec, metric, 0, func() (*eventlog.Story, error) {
 		s.spent += lookTakes
 		return s.Follow(ctx, changed.spec, s.runs[worst])
 	})

@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/advice"
-	"github.com/kafkasim/kafkasim/reports/check"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -46,16 +46,16 @@ func judgedBy(tb testing.TB, spec *scenarios.Spec, options models.Options) (*res
 	if err != nil {
 		tb.Fatal(err)
 	}
-	check.Judge(set, spec)
+	objectives.Judge(set, spec)
 	return set, &advice.Lab{
-		Look: func(ctx context.Context, n int) (*story.Story, error) {
+		Look: func(ctx context.Context, n int) (*eventlog.Story, error) {
 			told, _, err := models.Follow(ctx, spec, options, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 			}
 			return told, err
 		},
-		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*story.Story, error) {
+		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*eventlog.Story, error) {
 			told, _, err := models.Follow(ctx, changed, options, n)
 			return told, err
 		},

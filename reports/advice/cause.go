@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -100,7 +100,7 @@ func replicationsAgain(set *result.Set) int {
 
 // causeOf is how a metric came about in a replication; nil where there is nothing to tell.
 func (l *Lab) causeOf(ctx context.Context, spec *scenarios.Spec, set *result.Set, metric string, run int) (*explain.Telling, error) {
-	replay := func() (*story.Story, error) { return l.Look(ctx, run) }
+	replay := func() (*eventlog.Story, error) { return l.Look(ctx, run) }
 	if set.Plane == "batch" && set.Replications == 1 && !explain.IsQuickToReplay(set) {
 		replay = nil // it would take longer than the run did
 	}

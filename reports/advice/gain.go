@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // digits is the number of significant digits in a gain, as in the first lines of a result.

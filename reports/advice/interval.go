@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -13,7 +13,7 @@ const (
 	confidence = 0.95
 	tail       = (1 - confidence) / 2
 	// flowIncidents is the number of simulated incidents from which the runs of the flow model draw
-	// (models/price). Another seed has other incidents, which adds to the variance of any mean.
+	// (models/impact). Another seed has other incidents, which adds to the variance of any mean.
 	flowIncidents = 20
 	// timeResolution is the least half-width of the interval of a time, as a share of it. Timeouts make
 	// a few runs agree more closely than the next ones will.

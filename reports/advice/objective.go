@@ -4,9 +4,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/reports/check"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -22,7 +22,7 @@ func (s *sample) observed(i int) float64 {
 	var values []float64
 	for _, set := range s.sets {
 		if len(set.Objectives) == 0 {
-			check.Judge(set, s.spec)
+			objectives.Judge(set, s.spec)
 		}
 		if value := set.Objectives[i].Observed; !math.IsNaN(value) {
 			values = append(values, value)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // A Comparison is what came of holding result B against result A. Its JSON form is

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // blameBackoff explains a wait by consumers that slept between the tries of failed records, in the
@@ -13,7 +13,7 @@ import (
 func (t *teller) blameBackoff(w *wait, group int32) bool {
 	g := &t.Spec.Groups[group]
 	owners, _ := t.owners(w, group)
-	var first *story.Failure
+	var first *eventlog.Failure
 	var slept time.Duration
 	for i := range t.Failures {
 		f := &t.Failures[i]

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -87,7 +87,7 @@ func (t *teller) keepCauses(p int32, from, to time.Duration) {
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		kind := t.Spec.Faults[f.Index].Kind
-		if f.Begin && f.At <= to && !t.healed(i, from) && !slices.Contains(kinds, kind) && (t.tellsFault(p, f) || f.Node != story.Nobody && t.concerns(p, f.Node)) {
+		if f.Begin && f.At <= to && !t.healed(i, from) && !slices.Contains(kinds, kind) && (t.tellsFault(p, f) || f.Node != eventlog.Nobody && t.concerns(p, f.Node)) {
 			kinds, t.causes = append(kinds, kind), append(t.causes, f.At)
 		}
 	}
@@ -114,7 +114,7 @@ func (t *teller) weigh(p int32, from, to time.Duration) weight {
 	var w weight
 	state, at := t.StateAt(p, from), from
 	consider := func(until time.Duration) {
-		if state.Leader == story.Nobody {
+		if state.Leader == eventlog.Nobody {
 			w.leaderless += until - at
 		} else {
 			t.weighBrokers(p, &state, at, until, &w)
@@ -139,7 +139,7 @@ func (t *teller) weigh(p int32, from, to time.Duration) weight {
 	consider(to)
 	w.slow = t.slowed(p, from, to)
 	for i := range t.Controllers {
-		if c := &t.Controllers[i]; c.Node == story.Nobody {
+		if c := &t.Controllers[i]; c.Node == eventlog.Nobody {
 			end := t.End
 			if i+1 < len(t.Controllers) {
 				end = t.Controllers[i+1].At
@@ -185,27 +185,27 @@ func (t *teller) minISR(p int32) int {
 }
 
 // weighBrokers looks at the brokers of a partition while it had one registration.
-func (t *teller) weighBrokers(p int32, state *story.State, from, to time.Duration, w *weight) {
+func (t *teller) weighBrokers(p int32, state *eventlog.State, from, to time.Duration, w *weight) {
 	for _, b := range t.Partitions[p].Replicas {
 		switch {
 		case b == state.Leader:
-			t.absences(b, from, to, func(what story.LifeKind, d time.Duration) {
+			t.absences(b, from, to, func(what eventlog.LifeKind, d time.Duration) {
 				switch {
-				case what == story.Froze:
+				case what == eventlog.Froze:
 					w.froze += d
-				case (what == story.Stopping || what == story.Exited) && t.config().ControlledShutdown:
+				case (what == eventlog.Stopping || what == eventlog.Exited) && t.config().ControlledShutdown:
 					w.stopped += d
 				default:
 					w.crashed += d
 				}
-				if what == story.MachineDied {
+				if what == eventlog.MachineDied {
 					w.vanished += d
 				}
 			})
-			w.cut += t.parted(b, story.Clients, from, to)
+			w.cut += t.parted(b, eventlog.Clients, from, to)
 		case t.Partitions[p].Has(state.ISR, b):
 			away := time.Duration(0)
-			t.absences(b, from, to, func(_ story.LifeKind, d time.Duration) { away += d })
+			t.absences(b, from, to, func(_ eventlog.LifeKind, d time.Duration) { away += d })
 			w.silent = max(w.silent, away, t.partedFromController(b, from, to))
 			w.apart = max(w.apart, t.parted(state.Leader, b, from, to))
 		}
@@ -246,7 +246,7 @@ func (t *teller) parted(a, b int32, from, to time.Duration) time.Duration {
 }
 
 // absences visits the spans between two instants in which a broker was not at work.
-func (t *teller) absences(broker int32, from, to time.Duration, visit func(what story.LifeKind, d time.Duration)) {
+func (t *teller) absences(broker int32, from, to time.Duration, visit func(what eventlog.LifeKind, d time.Duration)) {
 	away, is := t.awayAt(broker, from)
 	since := from
 	for i := range t.Lives {
@@ -255,17 +255,17 @@ func (t *teller) absences(broker int32, from, to time.Duration, visit func(what 
 			continue
 		}
 		switch l.What {
-		case story.Stopping, story.Exited, story.Died, story.MachineDied, story.Froze:
+		case eventlog.Stopping, eventlog.Exited, eventlog.Died, eventlog.MachineDied, eventlog.Froze:
 			if is && l.At > since {
 				visit(away.What, l.At-since)
 			}
 			away, is, since = *l, true, l.At
-		case story.Serves, story.Resumed:
+		case eventlog.Serves, eventlog.Resumed:
 			if is {
 				visit(away.What, l.At-since)
 			}
 			is = false
-		case story.Started:
+		case eventlog.Started:
 		}
 	}
 	if is && to > since {
@@ -278,7 +278,7 @@ func (t *teller) absences(broker int32, from, to time.Duration, visit func(what 
 func (t *teller) rejoined(p int32, from, to time.Duration) bool {
 	for i := range t.Brokers {
 		b := &t.Brokers[i]
-		if b.What == story.Unfenced && b.At > from-t.config().ReplicaLagTimeMax && b.At < to && b.Broker < t.BrokerCount &&
+		if b.What == eventlog.Unfenced && b.At > from-t.config().ReplicaLagTimeMax && b.At < to && b.Broker < t.BrokerCount &&
 			t.Partitions[p].Has(^uint32(0), b.Broker) && !t.Partitions[p].Has(t.StateAt(p, b.At).ISR, b.Broker) {
 			return true
 		}
@@ -429,7 +429,7 @@ func (t *teller) blameNetwork(producer *scenarios.Producer, w *weight) string {
 	t.rule("Packets that are dropped are no error: a client waits for its own timeout, and then for the next attempt to connect that gets through.",
 		"clients/.../NetworkClient.java; the kernel's TCP retransmissions")
 	waits := producer.Config.RequestTimeout + producer.Config.RequestOverhead
-	if shorter := producer.Config.RequestTimeout / 2; w.cut < waits && t.told.Metric != story.LostExpired.Metric() {
+	if shorter := producer.Config.RequestTimeout / 2; w.cut < waits && t.told.Metric != eventlog.LostExpired.Metric() {
 		t.cure(fmt.Sprintf("a shorter request timeout of the client than %s, which is longer than the network was cut", span(waits)),
 			"a slow answer is taken for a lost one, and the batch is sent again", requestTimeout(producer, shorter))
 	}

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // Cause tells of the first record that metric counts, or of the longest stall, in the form that a
 // result keeps; nil when there is none.
-func Cause(s *story.Story, metric string) *result.Cause {
+func Cause(s *eventlog.Story, metric string) *result.Cause {
 	told, found := Tell(s, metric)
 	if !found {
 		return nil
@@ -58,7 +58,7 @@ func AsCures(all []Cure) []result.Cure {
 const mostMachines = 60
 
 // machines are the brokers and dedicated controllers of a run, with what happened to each.
-func machines(s *story.Story) []result.Machine {
+func machines(s *eventlog.Story) []result.Machine {
 	cluster := &s.Spec.Clusters[0]
 	var all []result.Machine
 	large := int(s.BrokerCount+s.ControllerCount) > mostMachines
@@ -77,7 +77,7 @@ func machines(s *story.Story) []result.Machine {
 }
 
 // happenedTo says what first happened to a node, and whether that was all.
-func happenedTo(s *story.Story, node int32) string {
+func happenedTo(s *eventlog.Story, node int32) string {
 	var all []string
 	for i := range s.Lives {
 		l := &s.Lives[i]
@@ -86,18 +86,18 @@ func happenedTo(s *story.Story, node int32) string {
 		}
 		what := ""
 		switch l.What {
-		case story.Died:
+		case eventlog.Died:
 			what = "killed"
-			if slices.Contains(s.FullDisks, story.FullDisk{At: l.At, Broker: node}) {
+			if slices.Contains(s.FullDisks, eventlog.FullDisk{At: l.At, Broker: node}) {
 				what = "disk full"
 			}
-		case story.MachineDied:
+		case eventlog.MachineDied:
 			what = "lost with its machine"
-		case story.Stopping:
+		case eventlog.Stopping:
 			what = "stopped"
-		case story.Froze:
+		case eventlog.Froze:
 			what = "paused"
-		case story.Exited, story.Started, story.Serves, story.Resumed:
+		case eventlog.Exited, eventlog.Started, eventlog.Serves, eventlog.Resumed:
 			continue
 		}
 		all = append(all, what+" at "+span(l.At))
@@ -126,7 +126,7 @@ func happenedTo(s *story.Story, node int32) string {
 }
 
 // cutOff says whether a cut of the network parts a node from at least half of the others.
-func cutOff(s *story.Story, f *story.Fault, node int32) bool {
+func cutOff(s *eventlog.Story, f *eventlog.Fault, node int32) bool {
 	nodes, parted := s.BrokerCount+s.ControllerCount, int32(0)
 	for other := range nodes {
 		if other != node && f.Parts(node, other) {

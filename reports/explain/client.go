@@ -7,19 +7,19 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // dropOf is a record's drop.
-func (t *teller) dropOf(id int32) (story.Drop, bool) {
+func (t *teller) dropOf(id int32) (eventlog.Drop, bool) {
 	for i := range t.Drops {
 		if t.Drops[i].Record == id {
 			return t.Drops[i], true
 		}
 	}
-	return story.Drop{}, false
+	return eventlog.Drop{}, false
 }
 
 // oldest is the batch of a producer instance that had been unanswered for longest at an
@@ -55,7 +55,7 @@ func (t *teller) lostBuffer(id int32) {
 	wait := drop.At - t.Records[id].At
 	held := fmt.Sprintf("the client holds %s (%s)", many(drop.Held, "record"), result.Quantity(float64(drop.Bytes), "bytes"))
 	switch {
-	case drop.Why == story.NoMetadata:
+	case drop.Why == eventlog.NoMetadata:
 		t.step(drop.At, "dropped: no broker has told the client who leads within max.block.ms (%s)", patience(c.MaxBlock))
 	case wait > 0:
 		t.step(drop.At, "dropped: there was no room for %s (max.block.ms): %s", span(wait), held)
@@ -114,10 +114,10 @@ func bytes(n int64) string {
 }
 
 // cureBuffer is a buffer that would have held all of it.
-func (t *teller) cureBuffer(drop *story.Drop) {
+func (t *teller) cureBuffer(drop *eventlog.Drop) {
 	producer, at := t.producerOf(drop.Record), drop.At
 	oldest, found := t.oldest(drop.Producer, at)
-	if n := int64(t.dropped(drop.Producer)); drop.Why == story.BufferFull {
+	if n := int64(t.dropped(drop.Producer)); drop.Why == eventlog.BufferFull {
 		size := n * int64(producer.RecordSize.Mean)
 		name, set := "buffer.memory", producerSetting(producer, "buffer.memory", producer.Config.BufferMemory+2*size)
 		if producer.Client == scenarios.FranzGo {
@@ -136,7 +136,7 @@ func (t *teller) cureBuffer(drop *story.Drop) {
 func (t *teller) dropped(producer int32) int {
 	n := 0
 	for i := range t.Drops {
-		if d := &t.Drops[i]; d.Producer == producer && t.Records[d.Record].End == story.LostBuffer {
+		if d := &t.Drops[i]; d.Producer == producer && t.Records[d.Record].End == eventlog.LostBuffer {
 			n++
 		}
 	}
@@ -169,7 +169,7 @@ func (t *teller) lostExpired(id int32) {
 		setting = "record_delivery_timeout"
 	}
 	switch end.Why { //nolint:exhaustive // the ends that are failures of a batch
-	case story.Expired:
+	case eventlog.Expired:
 		t.step(end.At, "given up, %s after it was generated: %s is %s", span(end.At-r.At), setting, patience(c.DeliveryTimeout))
 		if producer.Client == scenarios.FranzGo {
 			t.rule("franz-go gives a record up when "+setting+" has passed since it was produced and no request with it is under way: it looks when a request ends, and when it is about to send.",
@@ -184,7 +184,7 @@ func (t *teller) lostExpired(id int32) {
 				"a record's failure is known later, and the client's buffer must hold all that comes meanwhile, or drops it",
 				deliveryTimeout(producer, 2*max(c.DeliveryTimeout, t.nextAck(p, end.At)-r.At)))
 		}
-	case story.RetriesExhausted:
+	case eventlog.RetriesExhausted:
 		t.step(end.At, "given up: retries (%s) are used up", limit(c.Retries))
 		t.rule("A client sends a batch again so often as retries says.", "clients/.../producer/internals/Sender.java, canRetry")
 		if strings.HasPrefix(t.lastAnswer(r.Batch), "NOT_ENOUGH_REPLICAS") {
@@ -214,7 +214,7 @@ func (t *teller) lostExpired(id int32) {
 // if it never does.
 func (t *teller) nextAck(p int32, after time.Duration) time.Duration {
 	for i := range t.BatchEnds {
-		if e := &t.BatchEnds[i]; e.At > after && e.Why == story.Acked && t.Batches[e.Batch].Partition == p {
+		if e := &t.BatchEnds[i]; e.At > after && e.Why == eventlog.Acked && t.Batches[e.Batch].Partition == p {
 			return e.At
 		}
 	}
@@ -248,10 +248,10 @@ func (t *teller) deathOf(node int32, at time.Duration) (died time.Duration, down
 		switch {
 		case l.Node != node:
 		case l.At <= at:
-			if down = l.What == story.Died; down {
+			if down = l.What == eventlog.Died; down {
 				died = l.At
 			}
-		case l.What == story.Died && !down:
+		case l.What == eventlog.Died && !down:
 			return l.At, false
 		}
 	}
@@ -265,7 +265,7 @@ func (t *teller) lostWithClient(id int32) {
 	node := t.ProducerNode(r.Producer)
 	died, down := t.deathOf(node, r.At)
 	for i := range t.Lives {
-		if l := &t.Lives[i]; l.Node == node && l.At == died && l.What == story.Died {
+		if l := &t.Lives[i]; l.Node == node && l.At == died && l.What == eventlog.Died {
 			t.around(l.At, "%s", t.lifeWords(l))
 		}
 	}

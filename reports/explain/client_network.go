@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -14,12 +14,12 @@ const classConsumerNetwork = "consumer network"
 
 // hitsOnlyNamedClients reports whether one side of a network fault consists of particular clients,
 // so that replication and all other clients are unaffected.
-func (t *teller) hitsOnlyNamedClients(f *story.Fault) bool {
+func (t *teller) hitsOnlyNamedClients(f *eventlog.Fault) bool {
 	return slices.ContainsFunc(f.Sides[:], func(side []int32) bool { return len(side) > 0 && side[0] >= t.ProducerNode(0) })
 }
 
 // affectsClient reports whether a network fault affects a client's link to any broker.
-func (t *teller) affectsClient(f *story.Fault, node int32) bool {
+func (t *teller) affectsClient(f *eventlog.Fault, node int32) bool {
 	for b := range t.BrokerCount {
 		if f.Parts(node, b) {
 			return true
@@ -29,9 +29,9 @@ func (t *teller) affectsClient(f *story.Fault, node int32) bool {
 }
 
 // hitsClientOf reports whether a network fault is aimed at a producer or consumer of a partition.
-func (t *teller) hitsClientOf(f *story.Fault, p int32) bool {
+func (t *teller) hitsClientOf(f *eventlog.Fault, p int32) bool {
 	for _, side := range f.Sides {
-		if slices.Contains(side, story.Clients) {
+		if slices.Contains(side, eventlog.Clients) {
 			continue
 		}
 		for _, node := range side {
@@ -56,7 +56,7 @@ func (t *teller) isClientOf(node, p int32) bool {
 
 // degrading returns a delay or packet loss on the link between two nodes that was active at some
 // time between from and to, or nil.
-func (t *teller) degrading(a, b int32, from, to time.Duration) *story.Fault {
+func (t *teller) degrading(a, b int32, from, to time.Duration) *eventlog.Fault {
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		if f.Begin && f.At <= to && f.Parts(a, b) && t.Spec.Faults[f.Index].Kind != scenarios.NetworkPartition && !t.healed(i, from) {
@@ -73,7 +73,7 @@ func (t *teller) weighProducerLinks(w *weight, p int32, producer *scenarios.Prod
 	for i := range t.Producers {
 		node := t.ProducerNode(int32(i))
 		// A fault that separates the leader from all clients is in w already, and ends with its leadership.
-		if t.Spec.Producers[t.Producers[i].Spec].Name == producer.Name && t.parted(leader, story.Clients, from, to) == 0 {
+		if t.Spec.Producers[t.Producers[i].Spec].Name == producer.Name && t.parted(leader, eventlog.Clients, from, to) == 0 {
 			if cut := t.parted(leader, node, from, to); cut > w.cut {
 				w.cut, w.producerCut = cut, true
 			}
@@ -87,7 +87,7 @@ func (t *teller) weighProducerLinks(w *weight, p int32, producer *scenarios.Prod
 // busy is the share of the wait that the consumers spent processing.
 func (t *teller) blameConsumerLinks(w *wait, owners []tenure, other time.Duration, busy float64) string {
 	waited, leader := w.to-w.from, t.StateAt(w.partition, w.from).Leader
-	if t.parted(leader, story.Clients, w.from, w.to) > 0 {
+	if t.parted(leader, eventlog.Clients, w.from, w.to) > 0 {
 		return "" // no client reached the leader, so the fault is the leader's
 	}
 	for _, o := range owners {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -61,9 +61,9 @@ func (t *teller) opinions(p int32, w window) {
 		b := &t.Brokers[i]
 		switch {
 		case !w.has(b.At) || !t.concerns(p, b.Broker):
-		case b.What == story.InShutdown:
+		case b.What == eventlog.InShutdown:
 			t.around(b.At, "the controller begins the controlled shutdown of broker %d", b.Broker+1)
-		case b.What == story.Unfenced:
+		case b.What == eventlog.Unfenced:
 			t.around(b.At, "broker %d is unfenced: it may lead and be in an ISR again", b.Broker+1)
 		}
 	}
@@ -71,7 +71,7 @@ func (t *teller) opinions(p int32, w window) {
 		c := &t.Controllers[i]
 		switch {
 		case !w.has(c.At):
-		case c.Node == story.Nobody:
+		case c.Node == eventlog.Nobody:
 			t.around(c.At, "no controller is active: nothing is fenced, elected or taken out of an ISR until one is")
 		default:
 			t.around(c.At, "%s is the active controller", t.NodeName(c.Node))
@@ -110,18 +110,18 @@ func (t *teller) cuts(p int32, w window, offset int64) {
 		}
 		what := t.cutWords(c, offset)
 		switch c.Why {
-		case story.Truncated:
+		case eventlog.Truncated:
 			t.around(c.At, "broker %d follows and cuts its log to what the leader has: it drops %s", c.Broker+1, what)
-		case story.Unsynced:
+		case eventlog.Unsynced:
 			t.around(c.At, "with its machine broker %d loses what was in the page cache only: %s", c.Broker+1, what)
-		case story.Wiped:
+		case eventlog.Wiped:
 			t.around(c.At, "with its disks broker %d loses %s", c.Broker+1, what)
 		}
 	}
 }
 
 // cutWords says what a log lost.
-func (t *teller) cutWords(c *story.Cut, offset int64) string {
+func (t *teller) cutWords(c *eventlog.Cut, offset int64) string {
 	name := t.Partitions[c.Partition].Name
 	here := offset >= c.From && offset < c.To
 	switch {
@@ -172,13 +172,13 @@ func (t *teller) standing(p int32, at time.Duration) map[int]bool {
 			continue
 		}
 		switch l.What {
-		case story.Serves, story.Resumed:
+		case eventlog.Serves, eventlog.Resumed:
 			delete(last, l.Node)
-		case story.Started:
+		case eventlog.Started:
 			if l.Node >= t.BrokerCount {
 				delete(last, l.Node)
 			}
-		case story.Stopping, story.Exited, story.Died, story.MachineDied, story.Froze:
+		case eventlog.Stopping, eventlog.Exited, eventlog.Died, eventlog.MachineDied, eventlog.Froze:
 			last[l.Node] = i
 		}
 	}
@@ -193,8 +193,8 @@ func (t *teller) standing(p int32, at time.Duration) map[int]bool {
 
 // awayAt says what keeps a broker from its work at an instant: the zero kind if
 // nothing does.
-func (t *teller) awayAt(broker int32, at time.Duration) (story.Life, bool) {
-	var away story.Life
+func (t *teller) awayAt(broker int32, at time.Duration) (eventlog.Life, bool) {
+	var away eventlog.Life
 	is := false
 	for i := range t.Lives {
 		l := &t.Lives[i]
@@ -205,46 +205,46 @@ func (t *teller) awayAt(broker int32, at time.Duration) (story.Life, bool) {
 			continue
 		}
 		switch l.What {
-		case story.Serves, story.Resumed:
+		case eventlog.Serves, eventlog.Resumed:
 			is = false
-		case story.Stopping, story.Exited, story.Died, story.MachineDied, story.Froze:
+		case eventlog.Stopping, eventlog.Exited, eventlog.Died, eventlog.MachineDied, eventlog.Froze:
 			away, is = *l, true
-		case story.Started:
+		case eventlog.Started:
 		}
 	}
 	return away, is
 }
 
 // lifeWords says what became of a process, and by which fault.
-func (t *teller) lifeWords(l *story.Life) string {
+func (t *teller) lifeWords(l *eventlog.Life) string {
 	who := t.NodeName(l.Node)
 	cause := t.causeOf(l)
 	switch l.What {
-	case story.Died:
-		if slices.Contains(t.FullDisks, story.FullDisk{At: l.At, Broker: l.Node}) {
+	case eventlog.Died:
+		if slices.Contains(t.FullDisks, eventlog.FullDisk{At: l.At, Broker: l.Node}) {
 			return who + " stops, because its disk is full"
 		}
 		return who + " is killed" + cause
-	case story.MachineDied:
+	case eventlog.MachineDied:
 		return who + " is lost with its machine" + cause
-	case story.Stopping:
+	case eventlog.Stopping:
 		return who + " is asked to stop" + cause
-	case story.Exited:
+	case eventlog.Exited:
 		return who + " has stopped after a controlled shutdown" + cause
-	case story.Started:
+	case eventlog.Started:
 		return who + " is started again" + cause
-	case story.Serves:
+	case eventlog.Serves:
 		return who + " serves again"
-	case story.Froze:
+	case eventlog.Froze:
 		return who + " is paused: its connections stay open and nothing is answered" + cause
-	case story.Resumed:
+	case eventlog.Resumed:
 		return who + " resumes" + cause
 	}
 	return who
 }
 
 // causeOf names the fault that hit, or left, a node at the same instant.
-func (t *teller) causeOf(l *story.Life) string {
+func (t *teller) causeOf(l *eventlog.Life) string {
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		if f.At == l.At && f.Node == l.Node {
@@ -265,7 +265,7 @@ func (t *teller) faultName(index int32) string {
 
 // tellsFault says whether a fault is to be told by itself: those that end a process
 // are told by what becomes of it.
-func (t *teller) tellsFault(p int32, f *story.Fault) bool {
+func (t *teller) tellsFault(p int32, f *eventlog.Fault) bool {
 	spec := &t.Spec.Faults[f.Index]
 	switch kind := spec.Kind.Traits(); kind.Hits {
 	case scenarios.Links:
@@ -282,7 +282,7 @@ func (t *teller) tellsFault(p int32, f *story.Fault) bool {
 // partsSome says whether a fault of the network stands between two of those who matter
 // to a partition: its brokers, the controllers, the clients.
 func (t *teller) partsSome(p, index int32) bool {
-	classes := append([]int32{story.Clients}, t.Partitions[p].Replicas...)
+	classes := append([]int32{eventlog.Clients}, t.Partitions[p].Replicas...)
 	for c := t.BrokerCount; c < t.ProducerNode(0); c++ {
 		classes = append(classes, c)
 	}
@@ -318,7 +318,7 @@ func (t *teller) healed(i int, at time.Duration) bool {
 }
 
 // faultWords says that a fault begins or ends.
-func (t *teller) faultWords(f *story.Fault) string {
+func (t *teller) faultWords(f *eventlog.Fault) string {
 	spec := &t.Spec.Faults[f.Index]
 	name := t.faultName(f.Index)
 	if !f.Begin {
@@ -390,7 +390,7 @@ func (t *teller) targetWords(x *scenarios.Target) string {
 
 // registrationWords says what the controller has changed of a partition, and by which
 // rule.
-func (t *teller) registrationWords(e *story.Registration) string {
+func (t *teller) registrationWords(e *eventlog.Registration) string {
 	p := &t.Partitions[e.Partition]
 	isr := "ISR " + p.Brokers(e.After.ISR)
 	if e.After.ELR != 0 {
@@ -398,23 +398,23 @@ func (t *teller) registrationWords(e *story.Registration) string {
 	}
 	winner := e.After.Leader
 	switch e.Kind {
-	case story.Clean:
+	case eventlog.Clean:
 		return fmt.Sprintf("broker %d is elected as the leader of %s (leader epoch %d): %s; %s",
 			winner+1, p.Name, e.After.Epoch, t.whyElected(e), isr)
-	case story.Preferred:
+	case eventlog.Preferred:
 		return fmt.Sprintf("broker %d, the first of the assignment %s, is made the leader of %s again (leader epoch %d, a preferred election); %s",
 			winner+1, p.Brokers(^uint32(0)), p.Name, e.After.Epoch, isr)
-	case story.Unclean:
+	case eventlog.Unclean:
 		return fmt.Sprintf("broker %d is elected uncleanly as the leader of %s (leader epoch %d): nobody of the ISR (%s) is there, "+
 			"unclean.leader.election.enable is true, and it is the first of the assignment %s that lives; %s",
 			winner+1, p.Name, e.After.Epoch, p.Brokers(e.Before.ISR), p.Brokers(^uint32(0)), isr)
-	case story.LastKnownLeader:
+	case eventlog.LastKnownLeader:
 		return fmt.Sprintf("broker %d is elected as the leader of %s (leader epoch %d), for it was the last one known, and ISR and ELR are empty; %s",
 			winner+1, p.Name, e.After.Epoch, isr)
-	case story.NoElection:
+	case eventlog.NoElection:
 	}
 	switch {
-	case e.After.Leader == story.Nobody && e.Before.Leader != story.Nobody:
+	case e.After.Leader == eventlog.Nobody && e.Before.Leader != eventlog.Nobody:
 		return fmt.Sprintf("%s has no leader any more: nobody who may lead it is alive; %s", p.Name, isr)
 	case e.Before.ISR&^e.After.ISR != 0:
 		return fmt.Sprintf("the ISR of %s loses broker %s; %s", p.Name, p.Brokers(e.Before.ISR&^e.After.ISR), isr)
@@ -428,7 +428,7 @@ func (t *teller) registrationWords(e *story.Registration) string {
 }
 
 // whyElected is the rule of a clean election.
-func (t *teller) whyElected(e *story.Registration) string {
+func (t *teller) whyElected(e *eventlog.Registration) string {
 	p := &t.Partitions[e.Partition]
 	if !p.Has(e.Before.ISR, e.After.Leader) && p.Has(e.Before.ELR, e.After.Leader) {
 		return fmt.Sprintf("the first of the assignment %s that is in the ELR and alive", p.Brokers(^uint32(0)))

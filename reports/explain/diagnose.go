@@ -7,14 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // A Replay simulates one run again and returns its events. In the flow model these are the events of the
 // run's first broker incident, or nil if it has none.
-type Replay func() (*story.Story, error)
+type Replay func() (*eventlog.Story, error)
 
 // Diagnose finds the root cause of a metric in one run of a result, counted from 0. It is the only source of
 // the summary's Why line and of --explain, so the two cannot disagree. It calls replay only if the result does
@@ -48,12 +48,12 @@ type evidence struct {
 	replay Replay
 
 	replayed bool
-	story    *story.Story
+	story    *eventlog.Story
 	err      error // of the replay
 }
 
 // events replays the run once, and returns nil if it has no events.
-func (e *evidence) events() *story.Story {
+func (e *evidence) events() *eventlog.Story {
 	if !e.replayed && e.replay != nil {
 		e.story, e.err = e.replay()
 	}
@@ -121,7 +121,7 @@ func (e *evidence) diagnoseBatch(metric string) *Telling {
 
 // fromMetrics returns the causes of failed writes that a run's metrics prove in either model, or nil.
 func (e *evidence) fromMetrics(metric string) *Telling {
-	if !slices.Contains([]string{Stall, story.LostBuffer.Metric(), story.LostExpired.Metric(), story.LostUnconfirmed.Metric()}, metric) {
+	if !slices.Contains([]string{Stall, eventlog.LostBuffer.Metric(), eventlog.LostExpired.Metric(), eventlog.LostUnconfirmed.Metric()}, metric) {
 		return nil
 	}
 	if told := e.fullDisk(metric); told != nil {

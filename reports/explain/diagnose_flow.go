@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -26,11 +26,11 @@ func (e *evidence) diagnoseFlow(metric string) *Telling {
 			return e.unknown(metric, "the result has no time series of requests")
 		}
 		return &Telling{Title: title, Class: "unanswered requests", Why: why}
-	case story.LostRetention.Metric():
+	case eventlog.LostRetention.Metric():
 		return e.ofClass(metric, "retention")
-	case story.LostSkipped.Metric():
+	case eventlog.LostSkipped.Metric():
 		return e.skipped()
-	case story.LostAcked.Metric(), story.LostUnconfirmed.Metric(), DuplicatedProduced:
+	case eventlog.LostAcked.Metric(), eventlog.LostUnconfirmed.Metric(), DuplicatedProduced:
 		return e.afterFailover(metric)
 	}
 	return e.failedWrites(metric)
@@ -63,7 +63,7 @@ func (e *evidence) estimated(metric string) *Telling {
 	switch p := e.worstProducer(metric); {
 	case metric == DuplicatedProduced:
 		told = e.ofClass(metric, "sent again")
-	case metric == story.LostUnconfirmed.Metric():
+	case metric == eventlog.LostUnconfirmed.Metric():
 		told = e.ofClass(metric, "never arrived")
 	case e.value("elections.unclean") > 0:
 		told = e.ofClass(metric, "unclean election")
@@ -178,7 +178,7 @@ func faultAt(spec *scenarios.Spec, f *scenarios.Fault) string {
 
 // rejected explains records that fail without any outage: their transaction times out, or they are too large.
 func (e *evidence) rejected(metric string) *Telling {
-	if metric != story.LostExpired.Metric() {
+	if metric != eventlog.LostExpired.Metric() {
 		return nil
 	}
 	if why := whyTransactionsAbort(e.spec); why != "" {
@@ -240,7 +240,7 @@ func movesData(f *scenarios.Fault) bool { return f.Move != nil || f.Kind == scen
 
 // skipped explains records that a group never processed.
 func (e *evidence) skipped() *Telling {
-	metric, topic := story.LostSkipped.Metric(), e.worstTopic(story.LostSkipped.Metric())
+	metric, topic := eventlog.LostSkipped.Metric(), e.worstTopic(eventlog.LostSkipped.Metric())
 	for i := range e.spec.Groups {
 		g := &e.spec.Groups[i]
 		reads := topic == nil || slices.ContainsFunc(g.Topics, func(t int) bool { return &e.spec.Topics[t] == topic })

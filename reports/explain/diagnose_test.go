@@ -10,15 +10,15 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // diagnose explains a metric of a result's first run, which it replays if necessary.
 func diagnose(t *testing.T, set *result.Set, spec *scenarios.Spec, metric string) *explain.Telling {
 	t.Helper()
-	told, err := explain.Diagnose(set, spec, metric, 0, func() (*story.Story, error) {
+	told, err := explain.Diagnose(set, spec, metric, 0, func() (*eventlog.Story, error) {
 		events, _, err := models.Follow(t.Context(), spec, models.Options{Plane: set.Plane}, 0)
 		if errors.Is(err, models.ErrNoIncident) {
 			err = nil

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -57,7 +57,7 @@ func (t *teller) traceToFullDisk() {
 
 // outlastsFailover reports whether a full disk's failover was over before the explained events began, and those
 // are just the failover of another broker.
-func (t *teller) outlastsFailover(full story.FullDisk) bool {
+func (t *teller) outlastsFailover(full eventlog.FullDisk) bool {
 	failover := slices.Contains([]string{"dead leader", "silent follower", "election", "silent replica", "new leader"}, t.told.Class)
 	return failover && full.At+t.fencingSpan() < t.scope.from
 }

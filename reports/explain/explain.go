@@ -1,7 +1,7 @@
 // Package explain tells in words why a replication lost a record, had one twice or
 // stood still: what happened, with the simulated times, which of Kafka's rules made
 // it so, and what would have prevented it at which price. It reads what was written
-// down (reports/result/story) and decides nothing: which records ended how is the
+// down (models/result/eventlog) and decides nothing: which records ended how is the
 // ledger's word.
 package explain
 
@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // Metrics that can be explained beside the losses of the ledger.
@@ -31,7 +31,7 @@ const WorthTelling = time.Second
 
 // Losses are the metrics of the ledger's losses, the worst first.
 func Losses() []string {
-	ends := story.Losses()
+	ends := eventlog.Losses()
 	names := make([]string, 0, len(ends))
 	for _, e := range ends {
 		names = append(names, e.Metric())
@@ -59,7 +59,7 @@ type Telling struct {
 	ByClock     bool // of hours: its times are written as a clock's
 	OfIncident  bool // the steps are those of one incident on a small copy of the cluster
 
-	story  *story.Story  // that the steps were taken from, or nil
+	story  *eventlog.Story  // that the steps were taken from, or nil
 	waited time.Duration // the length of the stall or lag in that story
 }
 
@@ -76,7 +76,7 @@ type Rule struct{ Words, Source string }
 
 // Tell tells of the first record of s that metric counts, or of its longest stall;
 // false when there is none.
-func Tell(s *story.Story, metric string) (Telling, bool) {
+func Tell(s *eventlog.Story, metric string) (Telling, bool) {
 	t := &teller{Story: s, told: Telling{Metric: metric, Replication: s.Replication, story: s}}
 	found := false
 	switch metric {
@@ -92,7 +92,7 @@ func Tell(s *story.Story, metric string) (Telling, bool) {
 		t.unanswered()
 		found = true
 	default:
-		for _, e := range story.Losses() {
+		for _, e := range eventlog.Losses() {
 			if e.Metric() == metric {
 				found = t.lost(e)
 			}
@@ -119,7 +119,7 @@ func Tell(s *story.Story, metric string) (Telling, bool) {
 
 // A teller is the telling of one story.
 type teller struct {
-	*story.Story
+	*eventlog.Story
 	told   Telling
 	causes []time.Duration // when the faults began that are blamed; steps at these times are never left out
 
@@ -185,7 +185,7 @@ func (t *teller) order() {
 
 // first is the first record with an end, and how many there are; -1 for none. What a group
 // writes, a copy or a retry, does not count: the ledger has the record that it stands for.
-func (t *teller) first(end story.End) (id int32, count int) {
+func (t *teller) first(end eventlog.End) (id int32, count int) {
 	id = -1
 	for i := range t.Records {
 		if t.Records[i].End != end || t.Producers[t.Records[i].Producer].OfMember {

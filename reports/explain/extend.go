@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -112,7 +112,7 @@ func (e *extender) forProducer(flags []string, origin, peer *scenarios.Producer)
 	var set []string
 	isAcksAll := flags[0] == producerSetting(origin, "acks", "all").String()
 	if isAcksAll { // the replicas that it needs depend on the peer's own topics
-		t := teller{Story: &story.Story{Spec: e.spec}}
+		t := teller{Story: &eventlog.Story{Spec: e.spec}}
 		if set = asFlags(t.acksAll(peer)); len(set) == 0 {
 			return nil
 		}

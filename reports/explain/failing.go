@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // failureOf is how a group has failed to process a record; nil: it has not.
-func (t *teller) failureOf(record, group int32) *story.Failure {
+func (t *teller) failureOf(record, group int32) *eventlog.Failure {
 	for i := range t.Failures {
 		if f := &t.Failures[i]; f.Record == record && t.Members[f.Member].Group == group {
 			return f
@@ -19,7 +19,7 @@ func (t *teller) failureOf(record, group int32) *story.Failure {
 }
 
 // failed tells how a member tried to process a record.
-func (t *teller) failed(f *story.Failure) {
+func (t *teller) failed(f *eventlog.Failure) {
 	t.step(f.First, "%s fails to process %s, offset %s of %s", t.MemberName(f.Member), t.recordName(f.Record), count(f.Offset), t.Partitions[f.Partition].Name)
 	if f.Tries > 1 {
 		t.step(f.Last, "it fails again, for the last of %s times", count(f.Tries))
@@ -37,7 +37,7 @@ func (t *teller) blameFailures(w *wait, group int32) string {
 	case rule.Sleeps() && t.blameBackoff(w, group):
 		return "failing record"
 	}
-	var longest *story.Failure
+	var longest *eventlog.Failure
 	var stood, most time.Duration
 	for i := range t.Failures {
 		f := &t.Failures[i]
@@ -87,13 +87,13 @@ func (t *teller) blameRetries(group int32) string {
 }
 
 // ends says whether a record was still failing when the run ended: no try after the last one was due before.
-func (t *teller) ends(f *story.Failure) bool {
+func (t *teller) ends(f *eventlog.Failure) bool {
 	rule := t.Spec.Groups[t.Members[f.Member].Group].Processing.Failing
 	return rule.Lasts == scenarios.Forever || f.First+rule.Lasts > t.End
 }
 
 // skippedAfter tells of a record that a group has passed over as its processing failed.
-func (t *teller) skippedAfter(f *story.Failure) {
+func (t *teller) skippedAfter(f *eventlog.Failure) {
 	g := &t.Spec.Groups[t.Members[f.Member].Group]
 	t.failed(f)
 	t.told.Class = "failed"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -49,7 +49,7 @@ func (t *teller) lagged() bool {
 
 // longestWait is the longest of all records and groups.
 func (t *teller) longestWait() wait {
-	longest := wait{member: story.Nobody}
+	longest := wait{member: eventlog.Nobody}
 	done := map[[2]int32]bool{} // record and group
 	consider := func(w wait) {
 		if w.to-w.from > longest.to-longest.from {
@@ -71,13 +71,13 @@ func (t *teller) longestWait() wait {
 	for id := range t.Records {
 		r := &t.Records[id]
 		at, stands := appended[r.Batch]
-		if r.End != story.InFlight || !stands || t.End-at <= longest.to-longest.from {
+		if r.End != eventlog.InFlight || !stands || t.End-at <= longest.to-longest.from {
 			continue
 		}
 		p := t.Batches[r.Batch].Partition
 		for g := range t.Spec.Groups {
 			if t.reads(g, p) && !done[[2]int32{int32(id), int32(g)}] && !t.retriedElsewhere(int32(id), int32(g)) {
-				consider(wait{int32(id), p, story.Nobody, at, t.End})
+				consider(wait{int32(id), p, eventlog.Nobody, at, t.End})
 				break
 			}
 		}
@@ -122,7 +122,7 @@ func (t *teller) blameLag(w *wait, group int32) string {
 	g := &t.Spec.Groups[group]
 	owners, unowned := t.owners(w, group)
 	b := t.weigh(w.partition, w.from, w.to)
-	broker, silent, owner, gone := max(b.leaderless, b.crashed, b.froze, b.cut), time.Duration(0), story.Nobody, story.Nobody
+	broker, silent, owner, gone := max(b.leaderless, b.crashed, b.froze, b.cut), time.Duration(0), eventlog.Nobody, eventlog.Nobody
 	for _, o := range owners[max(0, len(owners)-2):] { // the last, and the one that it took over from
 		owner = o.member
 		if away := t.memberAway(owner, w.from, w.to); away > silent {
@@ -304,7 +304,7 @@ func (t *teller) owners(w *wait, group int32) (all []tenure, unowned time.Durati
 // coordinatorAway is the longest time in which a partition of __consumer_offsets had no leader, if the group lost
 // its coordinator.
 func (t *teller) coordinatorAway(w *wait, group int32) time.Duration {
-	lost := func(s story.GroupState) bool {
+	lost := func(s eventlog.GroupState) bool {
 		return s.Group == group && s.State == "Dead" && s.At < w.to
 	}
 	if !slices.ContainsFunc(t.Groups, lost) {
@@ -323,8 +323,8 @@ func (t *teller) coordinatorAway(w *wait, group int32) time.Duration {
 // memberAway is for how long a member was dead or frozen, and had not left its group.
 func (t *teller) memberAway(member int32, from, to time.Duration) time.Duration {
 	sum := time.Duration(0)
-	t.absences(t.MemberNode(member), from, to, func(what story.LifeKind, d time.Duration) {
-		if what != story.Stopping && what != story.Exited {
+	t.absences(t.MemberNode(member), from, to, func(what eventlog.LifeKind, d time.Duration) {
+		if what != eventlog.Stopping && what != eventlog.Exited {
 			sum += d
 		}
 	})
@@ -418,7 +418,7 @@ func (t *teller) hottestOf(member int32, w *wait) (hottest int32, factor float64
 // blameFinding is where a record waited though its consumer was idle: its partition may have moved, or the high
 // watermark may have waited for followers that were busy with a backlog.
 func (t *teller) blameFinding(w *wait, g *scenarios.Group) string {
-	moved := slices.ContainsFunc(t.Elections, func(e story.Registration) bool {
+	moved := slices.ContainsFunc(t.Elections, func(e eventlog.Registration) bool {
 		return e.Partition == w.partition && e.After.Epoch != e.Before.Epoch && e.At > w.from-g.Config.MetadataMinAge && e.At < w.to
 	})
 	switch {

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // lost tells of the first record that ended so.
-func (t *teller) lost(end story.End) bool {
+func (t *teller) lost(end eventlog.End) bool {
 	id, n := t.first(end)
 	if id < 0 {
 		return false
@@ -25,13 +25,13 @@ func (t *teller) lost(end story.End) bool {
 		t.step(t.Records[id].At, "a consumer has read it and writes a copy to another topic: %s", t.recordName(id))
 	}
 	switch end {
-	case story.LostAcked:
+	case eventlog.LostAcked:
 		title("was acknowledged, and then gone from the log")
 		t.lostAcked(id)
-	case story.LostBuffer:
+	case eventlog.LostBuffer:
 		title("found no room in its client's buffer and was dropped")
 		t.lostBuffer(id)
-	case story.LostExpired:
+	case eventlog.LostExpired:
 		if r := &t.Records[id]; r.Batch >= 0 && t.Batches[r.Batch].TimedOut {
 			title("was in a transaction that timed out")
 			t.transactionTimedOut(r)
@@ -39,23 +39,23 @@ func (t *teller) lost(end story.End) bool {
 		}
 		title("was given up by its producer, and is not in the log")
 		t.lostExpired(id)
-	case story.LostUnconfirmed:
+	case eventlog.LostUnconfirmed:
 		title("was sent with acks=0 and is not in the log")
 		t.lostUnconfirmed(id)
-	case story.LostClientCrash:
+	case eventlog.LostClientCrash:
 		if t.aborted(&t.Records[id]) {
 			title("was in the open transaction of a producer that died")
 		} else {
 			title("was in the memory of a producer that died")
 		}
 		t.lostWithClient(id)
-	case story.LostRetention:
+	case eventlog.LostRetention:
 		title("was deleted by retention before a group had read it")
 		t.lostToRetention(id)
-	case story.LostSkipped:
+	case eventlog.LostSkipped:
 		title("was passed over by a group that never processed it")
 		t.lostSkipped(id)
-	case story.Unsettled, story.Delivered, story.InFlight:
+	case eventlog.Unsettled, eventlog.Delivered, eventlog.InFlight:
 	}
 	return true
 }
@@ -81,7 +81,7 @@ func (t *teller) lostAcked(id int32) {
 }
 
 // goneFromLog tells what took an appended record out of the log.
-func (t *teller) goneFromLog(id int32, appends []story.Append, producer *scenarios.Producer) {
+func (t *teller) goneFromLog(id int32, appends []eventlog.Append, producer *scenarios.Producer) {
 	r := &t.Records[id]
 	p := t.Batches[r.Batch].Partition
 	if len(appends) == 0 {
@@ -100,9 +100,9 @@ func (t *teller) goneFromLog(id int32, appends []story.Append, producer *scenari
 	switch {
 	case role == nil:
 		t.noTakeover(p, producer, held)
-	case change != nil && change.Kind == story.Unclean:
+	case change != nil && change.Kind == eventlog.Unclean:
 		t.unclean(p, role, change, held)
-	case change != nil && change.Kind == story.LastKnownLeader:
+	case change != nil && change.Kind == eventlog.LastKnownLeader:
 		t.lastKnown(producer, t.machineTook(held, role.At))
 	case t.machineTook(held, role.At):
 		t.machine(producer)
@@ -135,7 +135,7 @@ func (t *teller) lookBack(p int32, at time.Duration) time.Duration {
 
 // takeover is the first broker that led a partition after an append without having
 // it, in a later epoch, and the registration that made it so.
-func (t *teller) takeover(p int32, a *story.Append, held []holding) (*story.Role, *story.Registration) {
+func (t *teller) takeover(p int32, a *eventlog.Append, held []holding) (*eventlog.Role, *eventlog.Registration) {
 	for i := range t.Roles {
 		r := &t.Roles[i]
 		if r.Partition != p || !r.Leads || r.Epoch <= a.Epoch || r.At < a.At && r.Epoch <= a.Epoch || heldBy(held, r.Broker, r.At) {
@@ -165,7 +165,7 @@ func (t *teller) lastLoss(held []holding, at time.Duration) time.Duration {
 // instant.
 func (t *teller) machineTook(held []holding, before time.Duration) bool {
 	for _, h := range held {
-		if !h.has && h.at <= before && (h.why == story.Unsynced || h.why == story.Wiped) {
+		if !h.has && h.at <= before && (h.why == eventlog.Unsynced || h.why == eventlog.Wiped) {
 			return true
 		}
 	}
@@ -173,7 +173,7 @@ func (t *teller) machineTook(held []holding, before time.Duration) bool {
 }
 
 // followers tells how far each other replica was when the batch's fate was decided.
-func (t *teller) followers(p int32, a *story.Append, held []holding, until time.Duration, role *story.Role) {
+func (t *teller) followers(p int32, a *eventlog.Append, held []holding, until time.Duration, role *eventlog.Role) {
 	decided := until
 	if role != nil {
 		decided = role.At
@@ -192,8 +192,8 @@ func (t *teller) followers(p int32, a *story.Append, held []holding, until time.
 }
 
 // lastCopy is a follower's last copy of a partition until an instant, or nil.
-func (t *teller) lastCopy(p, broker int32, until time.Duration) *story.Copy {
-	var last *story.Copy
+func (t *teller) lastCopy(p, broker int32, until time.Duration) *eventlog.Copy {
+	var last *eventlog.Copy
 	for i := range t.Copies {
 		if k := &t.Copies[i]; k.Partition == p && k.Broker == broker && k.At <= until {
 			last = k
@@ -206,12 +206,12 @@ func (t *teller) lastCopy(p, broker int32, until time.Duration) *story.Copy {
 // was elected: cut off or frozen, and not dead.
 func (t *teller) goesOn(broker int32, at time.Duration) bool {
 	away, is := t.awayAt(broker, at)
-	return !is || away.What == story.Froze
+	return !is || away.What == eventlog.Froze
 }
 
 // tail is a leader that died before a follower that succeeded it had fetched the last
 // records.
-func (t *teller) tail(role *story.Role, held []holding, a *story.Append, producer *scenarios.Producer) {
+func (t *teller) tail(role *eventlog.Role, held []holding, a *eventlog.Append, producer *scenarios.Producer) {
 	t.told.Class = "crash tail"
 	if last := t.lastAppend(a); last-a.At > time.Second {
 		t.told.Class = "lagging follower"
@@ -229,7 +229,7 @@ func (t *teller) tail(role *story.Role, held []holding, a *story.Append, produce
 }
 
 // move is a leader that was well, and is given a successor.
-func (t *teller) move(a *story.Append, role *story.Role, change *story.Registration, producer *scenarios.Producer) {
+func (t *teller) move(a *eventlog.Append, role *eventlog.Role, change *eventlog.Registration, producer *scenarios.Producer) {
 	t.told.Class = "planned move"
 	t.notKnown(a, role, change)
 	t.ruleAcks(producer.Config.Acks)
@@ -241,19 +241,19 @@ func (t *teller) move(a *story.Append, role *story.Role, change *story.Registrat
 }
 
 // notKnown tells for how long a leader's successor had been elected at an append.
-func (t *teller) notKnown(a *story.Append, role *story.Role, change *story.Registration) {
+func (t *teller) notKnown(a *eventlog.Append, role *eventlog.Role, change *eventlog.Registration) {
 	if a.At > change.At {
 		t.step(a.At, "by then broker %d had been the leader for %s, and broker %d did not know", role.Broker+1, span(a.At-change.At), a.Broker+1)
 	}
 }
 
 // planned says whether a registration moved a leader that was well.
-func (t *teller) planned(e *story.Registration) bool {
-	if e.Kind == story.Preferred {
+func (t *teller) planned(e *eventlog.Registration) bool {
+	if e.Kind == eventlog.Preferred {
 		return true
 	}
 	for i := range t.Brokers {
-		if b := &t.Brokers[i]; b.What == story.InShutdown && b.Broker == e.Before.Leader && b.At == e.At {
+		if b := &t.Brokers[i]; b.What == eventlog.InShutdown && b.Broker == e.Before.Leader && b.At == e.At {
 			return true
 		}
 	}
@@ -262,7 +262,7 @@ func (t *teller) planned(e *story.Registration) bool {
 
 // lastAppend is when the leader that appended a batch appended the last one of its
 // epoch.
-func (t *teller) lastAppend(a *story.Append) time.Duration {
+func (t *teller) lastAppend(a *eventlog.Append) time.Duration {
 	last := a.At
 	for i := range t.Appends {
 		if x := &t.Appends[i]; x.Partition == a.Partition && x.Broker == a.Broker && x.Epoch == a.Epoch {
@@ -273,7 +273,7 @@ func (t *teller) lastAppend(a *story.Append) time.Duration {
 }
 
 // zombie is a leader that went on after its successor was elected.
-func (t *teller) zombie(a *story.Append, role *story.Role, change *story.Registration, producer *scenarios.Producer) {
+func (t *teller) zombie(a *eventlog.Append, role *eventlog.Role, change *eventlog.Registration, producer *scenarios.Producer) {
 	t.told.Class = "zombie leader"
 	t.notKnown(a, role, change)
 	t.ruleAcks(producer.Config.Acks)
@@ -284,7 +284,7 @@ func (t *teller) zombie(a *story.Append, role *story.Role, change *story.Registr
 }
 
 // unclean is an election of a replica that was not in the ISR.
-func (t *teller) unclean(p int32, role *story.Role, change *story.Registration, held []holding) {
+func (t *teller) unclean(p int32, role *eventlog.Role, change *eventlog.Registration, held []holding) {
 	t.told.Class = "unclean election"
 	t.rule("With unclean.leader.election.enable=true a partition without a living member of its ISR is given to the first live replica of the assignment, "+
 		"however little it has; the others then cut their logs to its own.",
@@ -292,8 +292,8 @@ func (t *teller) unclean(p int32, role *story.Role, change *story.Registration, 
 	t.ruleTruncation()
 	price := fmt.Sprintf("%s has no leader, and takes and gives nothing, until a broker of its ISR (%s) is back: here ", t.Partitions[p].Name,
 		t.Partitions[p].Brokers(change.Before.ISR))
-	back := slices.IndexFunc(t.Lives, func(l story.Life) bool {
-		return l.At > role.At && l.What == story.Serves && l.Node < t.BrokerCount && t.Partitions[p].Has(change.Before.ISR, l.Node) && heldBy(held, l.Node, role.At)
+	back := slices.IndexFunc(t.Lives, func(l eventlog.Life) bool {
+		return l.At > role.At && l.What == eventlog.Serves && l.Node < t.BrokerCount && t.Partitions[p].Has(change.Before.ISR, l.Node) && heldBy(held, l.Node, role.At)
 	})
 	if back >= 0 {
 		price += fmt.Sprintf("broker %d, which has the record, %s later", t.Lives[back].Node+1, span(t.Lives[back].At-change.At))

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -43,7 +43,7 @@ func minISRRule() Rule {
 // belowMinISR explains failed writes by an ISR below the minimum, if that lasted for much of the longest stall.
 func (e *evidence) belowMinISR(metric string) *Telling {
 	topic := e.worstTopic(metric)
-	if topic == nil || metric == story.LostUnconfirmed.Metric() || !e.waitsForReplicas(topic) {
+	if topic == nil || metric == eventlog.LostUnconfirmed.Metric() || !e.waitsForReplicas(topic) {
 		return nil
 	}
 	stall := e.duration(e.ofTopic(Stall, topic))
@@ -78,7 +78,7 @@ func (e *evidence) timeBelowMinISR(topic *scenarios.Topic) time.Duration {
 
 // blameMinISR explains a metric by a topic's ISRs being below the minimum.
 func (e *evidence) blameMinISR(metric string, topic *scenarios.Topic, effect string) *Telling {
-	t := &teller{Story: &story.Story{Spec: e.spec}, told: Telling{Title: e.title(metric), Class: classMinISR, Rules: []Rule{minISRRule()}}}
+	t := &teller{Story: &eventlog.Story{Spec: e.spec}, told: Telling{Title: e.title(metric), Class: classMinISR, Rules: []Rule{minISRRule()}}}
 	if topic.LacksSpareReplica() {
 		t.told.Why = noSpareReplicaWords(topic, effect)
 	} else {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -27,8 +27,8 @@ func (t *teller) refusesCopy(g *scenarios.Group) bool {
 	its := func(producer int32) bool {
 		return g.Forward != nil && t.Spec.Producers[t.Producers[producer].Spec].Name == g.Name
 	}
-	return slices.ContainsFunc(t.Drops, func(d story.Drop) bool { return d.Why == story.TooLarge && its(d.Producer) }) ||
-		slices.ContainsFunc(t.Answers, func(a story.Answer) bool {
+	return slices.ContainsFunc(t.Drops, func(d eventlog.Drop) bool { return d.Why == eventlog.TooLarge && its(d.Producer) }) ||
+		slices.ContainsFunc(t.Answers, func(a eventlog.Answer) bool {
 			b := &t.Batches[a.Batch]
 			return a.Error == "MESSAGE_TOO_LARGE" && b.Count == 1 && its(b.Producer)
 		})

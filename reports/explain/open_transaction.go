@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -26,11 +26,11 @@ func (t *teller) blameOpenTransaction(w *wait, g *scenarios.Group) bool {
 	instances := t.transactionalWriters(w, g)
 	for _, instance := range instances {
 		producer := &t.Spec.Producers[t.Producers[instance].Spec]
-		timeout := slices.IndexFunc(t.Timeouts, func(x story.TransactionTimeout) bool {
+		timeout := slices.IndexFunc(t.Timeouts, func(x eventlog.TransactionTimeout) bool {
 			return x.Producer == instance && x.At >= w.from+half && x.At <= w.to
 		})
 		node, away := t.nodeOfWriter(instance), time.Duration(0)
-		t.absences(node, w.from, w.to, func(_ story.LifeKind, d time.Duration) { away += d })
+		t.absences(node, w.from, w.to, func(_ eventlog.LifeKind, d time.Duration) { away += d })
 		if timeout < 0 && (away < half || half < producer.CommitEvery) {
 			continue
 		}
@@ -73,7 +73,7 @@ func (t *teller) transactionalWriters(w *wait, g *scenarios.Group) (instances []
 	}
 	// A writer that was aborted is the surest cause, so it comes first.
 	timedOut := func(instance int32) bool {
-		return slices.ContainsFunc(t.Timeouts, func(x story.TransactionTimeout) bool { return x.Producer == instance })
+		return slices.ContainsFunc(t.Timeouts, func(x eventlog.TransactionTimeout) bool { return x.Producer == instance })
 	}
 	return slices.Concat(slices.DeleteFunc(slices.Clone(instances), func(i int32) bool { return !timedOut(i) }), slices.DeleteFunc(instances, timedOut))
 }
@@ -81,7 +81,7 @@ func (t *teller) transactionalWriters(w *wait, g *scenarios.Group) (instances []
 // nodeOfWriter is the process that runs a producer instance: a member of a group, or the producer itself.
 func (t *teller) nodeOfWriter(instance int32) int32 {
 	p := &t.Producers[instance]
-	member := slices.IndexFunc(t.Members, func(m story.Member) bool {
+	member := slices.IndexFunc(t.Members, func(m eventlog.Member) bool {
 		return p.OfMember && m.Number == p.Instance && t.Spec.Groups[m.Group].Name == t.Spec.Producers[p.Spec].Name
 	})
 	if member >= 0 {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -13,7 +13,7 @@ import (
 // copying is the fault that moved data between two instants; -1: none did.
 func (t *teller) copying(from, to time.Duration) int32 {
 	for _, f := range t.Faults {
-		over := func(end story.Fault) bool { return end.Index == f.Index && !end.Begin && end.At < from }
+		over := func(end eventlog.Fault) bool { return end.Index == f.Index && !end.Begin && end.At < from }
 		if f.Begin && f.At < to && t.Spec.Faults[f.Index].Move != nil && !slices.ContainsFunc(t.Faults, over) {
 			return f.Index
 		}
@@ -26,24 +26,24 @@ const classCopying = "copying"
 
 // isCopying reports whether a reassignment or a restarted broker copied a backlog between two times.
 func (t *teller) isCopying(from, to time.Duration) bool {
-	return t.copying(from, to) >= 0 || t.catchingUp(from, to) != story.Nobody
+	return t.copying(from, to) >= 0 || t.catchingUp(from, to) != eventlog.Nobody
 }
 
 // catchingUp returns a restarted broker that fetched a partition between two times while it was not in its ISR.
-// It returns story.Nobody if there is none.
+// It returns eventlog.Nobody if there is none.
 func (t *teller) catchingUp(from, to time.Duration) int32 {
 	checked := map[[2]int32]bool{}
 	for i := range t.Copies {
 		c := &t.Copies[i]
 		if replica := [2]int32{c.Broker, c.Partition}; c.At > from && c.At <= to && !checked[replica] {
 			checked[replica] = true
-			restarted := func(l story.Life) bool { return l.Node == c.Broker && l.What == story.Started && l.At <= c.At }
+			restarted := func(l eventlog.Life) bool { return l.Node == c.Broker && l.What == eventlog.Started && l.At <= c.At }
 			if slices.ContainsFunc(t.Lives, restarted) && !t.Partitions[c.Partition].Has(t.StateAt(c.Partition, from+(to-from)/2).ISR, c.Broker) {
 				return c.Broker
 			}
 		}
 	}
-	return story.Nobody
+	return eventlog.Nobody
 }
 
 func sharedFetcherRule() Rule {

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // refusedForSize is the batch that a broker found too large when a batch was given up:
 // that batch itself, or with franz-go one before it in the partition; else nil.
-func (t *teller) refusedForSize(batch int32, at time.Duration) *story.Batch {
+func (t *teller) refusedForSize(batch int32, at time.Duration) *eventlog.Batch {
 	b := &t.Batches[batch]
 	for i := range t.Answers {
 		a := &t.Answers[i]
@@ -22,7 +22,7 @@ func (t *teller) refusedForSize(batch int32, at time.Duration) *story.Batch {
 }
 
 // tooLargeForTopic tells the rule of a batch that was refused for its size.
-func (t *teller) tooLargeForTopic(at time.Duration, refused *story.Batch, producer *scenarios.Producer) {
+func (t *teller) tooLargeForTopic(at time.Duration, refused *eventlog.Batch, producer *scenarios.Producer) {
 	t.told.Class = "too large"
 	topic := &t.Spec.Topics[producer.Topic]
 	size := fmt.Sprintf("%s bytes, and topic %s takes %s", count(int64(refused.Bytes)), topic.Name, count(int64(topic.Config.MaxMessageBytes)))

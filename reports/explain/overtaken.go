@@ -3,7 +3,7 @@ package explain
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -16,10 +16,10 @@ const classOvertaken = "overtaken"
 // overtaken says whether a batch was refused because a leader that knew nothing of its
 // producer had taken a later one first, and when it did. A Java client sends the batch
 // again and again; franz-go begins anew with another epoch.
-func (t *teller) overtaken(batch int32, until time.Duration) (story.Gap, bool) {
+func (t *teller) overtaken(batch int32, until time.Duration) (eventlog.Gap, bool) {
 	b := &t.Batches[batch]
 	if t.Spec.Producers[t.Producers[b.Producer].Spec].Client != scenarios.Java {
-		return story.Gap{}, false
+		return eventlog.Gap{}, false
 	}
 	for i := range t.Answers {
 		a := &t.Answers[i]
@@ -31,9 +31,9 @@ func (t *teller) overtaken(batch int32, until time.Duration) (story.Gap, bool) {
 				return *g, true
 			}
 		}
-		return story.Gap{}, false
+		return eventlog.Gap{}, false
 	}
-	return story.Gap{}, false
+	return eventlog.Gap{}, false
 }
 
 // blameBatch finds why a batch waited between two instants, as blame does.

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // handed is the poll in which a member was handed a record that it has processed.
-func (t *teller) handed(read *story.Read) *story.Poll {
-	var poll *story.Poll
+func (t *teller) handed(read *eventlog.Read) *eventlog.Poll {
+	var poll *eventlog.Poll
 	for i := range t.Polls {
 		if x := &t.Polls[i]; x.Member == read.Member && x.Partition == read.Partition && x.At <= read.At && read.Offset >= x.From && read.Offset < x.To {
 			poll = x
@@ -20,7 +20,7 @@ func (t *teller) handed(read *story.Read) *story.Poll {
 }
 
 // tookFor is how long an application worked on a poll.
-func (t *teller) tookFor(poll *story.Poll) time.Duration {
+func (t *teller) tookFor(poll *eventlog.Poll) time.Duration {
 	for i := range t.PollEnds {
 		if e := &t.PollEnds[i]; e.Member == poll.Member && e.At > poll.At {
 			return e.At - poll.At
@@ -32,7 +32,7 @@ func (t *teller) tookFor(poll *story.Poll) time.Duration {
 // overdue is the poll after which a member's application had not polled again within
 // max.poll.interval.ms, so that a record was processed once more: the one that it was handed
 // in, or one soon after, before its offset was committed. Else it is nil.
-func (t *teller) overdue(read, again *story.Read, c *scenarios.ConsumerConfig) *story.Poll {
+func (t *teller) overdue(read, again *eventlog.Read, c *scenarios.ConsumerConfig) *eventlog.Poll {
 	first := t.handed(read)
 	if first == nil || c.MaxPollInterval == scenarios.Forever {
 		return nil
@@ -46,7 +46,7 @@ func (t *teller) overdue(read, again *story.Read, c *scenarios.ConsumerConfig) *
 }
 
 // polledTooLate tells the rule of a poll that was overdue, and what keeps one in time.
-func (t *teller) polledTooLate(poll *story.Poll, spec *scenarios.Group) {
+func (t *teller) polledTooLate(poll *eventlog.Poll, spec *scenarios.Group) {
 	took := t.tookFor(poll)
 	n := t.polledAt(poll)
 	limit := spec.Config.MaxPollInterval
@@ -64,7 +64,7 @@ func (t *teller) polledTooLate(poll *story.Poll, spec *scenarios.Group) {
 }
 
 // polledAt is how many records a member was handed at once, of all partitions.
-func (t *teller) polledAt(poll *story.Poll) int64 {
+func (t *teller) polledAt(poll *eventlog.Poll) int64 {
 	n := int64(0)
 	for i := range t.Polls {
 		if x := &t.Polls[i]; x.Member == poll.Member && x.At == poll.At {

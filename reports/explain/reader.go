@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -87,21 +87,21 @@ func (t *teller) members(group int32, w window) {
 	}
 }
 
-func positionWords(why story.PositionKind) string {
+func positionWords(why eventlog.PositionKind) string {
 	switch why {
-	case story.FromCommit:
+	case eventlog.FromCommit:
 		return "the group's committed offset"
-	case story.FromEarliest:
+	case eventlog.FromEarliest:
 		return "auto.offset.reset=earliest, there being no valid offset"
-	case story.FromLatest, story.FromReset:
+	case eventlog.FromLatest, eventlog.FromReset:
 		return "auto.offset.reset=latest, there being no valid offset"
-	case story.FromCut:
+	case eventlog.FromCut:
 		return "the log has been cut there"
-	case story.FromStart:
+	case eventlog.FromStart:
 		return "retention had overtaken it, and franz-go continues with what is left"
-	case story.FromDuration:
+	case eventlog.FromDuration:
 		return "auto.offset.reset=by_duration, there being no valid offset"
-	case story.FromRewind:
+	case eventlog.FromRewind:
 		return "franz-go cannot tell what the log has lost, and goes back one minute"
 	}
 	return "it was told so"
@@ -110,7 +110,7 @@ func positionWords(why story.PositionKind) string {
 // commits tells of a group's last commit of a partition before an instant, and of those
 // that failed after it.
 func (t *teller) commits(group, p int32, before time.Duration) (offset int64, found bool) {
-	var last *story.Commit
+	var last *eventlog.Commit
 	for i := range t.Commits {
 		c := &t.Commits[i]
 		if c.Group == group && c.Partition == p && c.At <= before && c.Error == "" {
@@ -262,7 +262,7 @@ func (t *teller) lostSkipped(id int32) {
 
 // handedOut is the first time that a record was handed to a member of a group, and when
 // that member was done, or stopped.
-func (t *teller) handedOut(group, p int32, offset int64, after time.Duration) (*story.Poll, time.Duration) {
+func (t *teller) handedOut(group, p int32, offset int64, after time.Duration) (*eventlog.Poll, time.Duration) {
 	for i := range t.Polls {
 		x := &t.Polls[i]
 		if x.At < after || x.Partition != p || offset < x.From || offset >= x.To || t.Members[x.Member].Group != group {
@@ -279,8 +279,8 @@ func (t *teller) handedOut(group, p int32, offset int64, after time.Duration) (*
 }
 
 // committedPast is a group's last commit beyond an offset that counted at an instant.
-func (t *teller) committedPast(group, p int32, offset int64, until time.Duration) *story.Commit {
-	var last *story.Commit
+func (t *teller) committedPast(group, p int32, offset int64, until time.Duration) *eventlog.Commit {
+	var last *eventlog.Commit
 	for i := range t.Commits {
 		if c := &t.Commits[i]; c.Group == group && c.Partition == p && c.Error == "" && c.Offset > offset && (last == nil || c.At <= until) {
 			last = c
@@ -291,7 +291,7 @@ func (t *teller) committedPast(group, p int32, offset int64, until time.Duration
 
 // passed is where a member of a group first began to read a partition beyond an offset,
 // after an instant; nil: nowhere.
-func (t *teller) passed(group, p int32, offset int64, after time.Duration) *story.Position {
+func (t *teller) passed(group, p int32, offset int64, after time.Duration) *eventlog.Position {
 	for i := range t.Positions {
 		if x := &t.Positions[i]; x.At >= after && x.Partition == p && x.Offset > offset && t.Members[x.Member].Group == group {
 			return x
@@ -301,7 +301,7 @@ func (t *teller) passed(group, p int32, offset int64, after time.Duration) *stor
 }
 
 // passedOver is a record that no member of the group was ever handed.
-func (t *teller) passedOver(id, group int32, until time.Duration, passed *story.Position) {
+func (t *teller) passedOver(id, group int32, until time.Duration, passed *eventlog.Position) {
 	p, from := t.Batches[t.Records[id].Batch].Partition, t.Records[id].At
 	spec, producer := &t.Spec.Groups[group], t.producerOf(id)
 	t.told.Class = "position past it"
@@ -309,7 +309,7 @@ func (t *teller) passedOver(id, group int32, until time.Duration, passed *story.
 	if passed != nil && t.switched(spec, from, passed.At) {
 		return
 	}
-	if passed != nil && passed.Why != story.FromCommit && passed.Why != story.FromCut && passed.Why != story.FromStart {
+	if passed != nil && passed.Why != eventlog.FromCommit && passed.Why != eventlog.FromCut && passed.Why != eventlog.FromStart {
 		t.rule("A member begins where the group's committed offset says, and where there is none, or it is out of range, where auto.offset.reset says: with latest all that is there is passed over.",
 			"clients/.../consumer/internals/SubscriptionState.java; ConsumerCoordinator.java, refreshCommittedOffsetsIfNeeded")
 		t.cure("auto.offset.reset=earliest", "records may be read again from the log's start; processing must bear it",
@@ -327,7 +327,7 @@ func (t *teller) passedOver(id, group int32, until time.Duration, passed *story.
 
 // processedTwice tells of the first record that a group processed again.
 func (t *teller) processedTwice() bool {
-	var again *story.Read
+	var again *eventlog.Read
 	n := 0
 	for i := range t.Reads {
 		if r := &t.Reads[i]; r.Again {
@@ -343,7 +343,7 @@ func (t *teller) processedTwice() bool {
 	id, p := again.Record, again.Partition
 	group := t.Members[again.Member].Group
 	spec := &t.Spec.Groups[group]
-	var before *story.Read
+	var before *eventlog.Read
 	for i := range t.Reads {
 		if r := &t.Reads[i]; r.Record == id && !r.Again && t.Members[r.Member].Group == group {
 			before = r
@@ -373,7 +373,7 @@ func (t *teller) processedTwice() bool {
 }
 
 // beginning is when the member that processed a record again had begun to read there.
-func (t *teller) beginning(again *story.Read, after time.Duration) time.Duration {
+func (t *teller) beginning(again *eventlog.Read, after time.Duration) time.Duration {
 	at := again.At
 	for i := range t.Positions {
 		if x := &t.Positions[i]; x.Member == again.Member && x.Partition == again.Partition && x.At <= again.At && x.At >= after {
@@ -384,7 +384,7 @@ func (t *teller) beginning(again *story.Read, after time.Duration) time.Duration
 }
 
 // twiceWhy is the rule behind a record that was processed again.
-func (t *teller) twiceWhy(again, before *story.Read, spec *scenarios.Group, committed int64, known bool) {
+func (t *teller) twiceWhy(again, before *eventlog.Read, spec *scenarios.Group, committed int64, known bool) {
 	if again.Offset != before.Offset {
 		t.told.Class = "written twice"
 		t.rule("The record stands in the log twice, and each copy is delivered.", "--explain=duplicated.produced tells how it was")

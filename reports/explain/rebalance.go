@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -31,9 +31,9 @@ func eagerRebalancing(s *scene) []Cure {
 }
 
 // blameRedelivery says why a partition was read again from an earlier offset, between two reads of one record.
-func (t *teller) blameRedelivery(before, again *story.Read, g *scenarios.Group) {
+func (t *teller) blameRedelivery(before, again *eventlog.Read, g *scenarios.Group) {
 	name, group := t.Partitions[again.Partition].Name, t.Members[again.Member].Group
-	moved := slices.ContainsFunc(t.Ownerships, func(o story.Ownership) bool {
+	moved := slices.ContainsFunc(t.Ownerships, func(o eventlog.Ownership) bool {
 		return o.Owns && o.Member == again.Member && o.Partition == again.Partition && o.At > before.At && o.At <= again.At
 	})
 	const resumed = "which resumed at the last committed offset"
@@ -58,7 +58,7 @@ func (t *teller) blameRedelivery(before, again *story.Read, g *scenarios.Group) 
 }
 
 // isRebalancing reports whether a group was in a rebalance when one of its members processed a record.
-func (t *teller) isRebalancing(group int32, read *story.Read) (is bool) {
+func (t *teller) isRebalancing(group int32, read *eventlog.Read) (is bool) {
 	for i := range t.Groups {
 		if s := &t.Groups[i]; s.Group == group && s.At <= read.At {
 			is = s.State != "Stable"

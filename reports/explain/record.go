@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -21,7 +21,7 @@ const mostAttempts = 3
 // attempts tells how a batch was sent, and answered, until an instant, and says how
 // often it was.
 func (t *teller) attempts(batch int32, until time.Duration) int {
-	var sends []story.Send
+	var sends []eventlog.Send
 	for i := range t.Sends {
 		if s := &t.Sends[i]; s.Batch == batch && s.At <= until {
 			sends = append(sends, *s)
@@ -53,7 +53,7 @@ func (t *teller) attempts(batch int32, until time.Duration) int {
 
 // failure tells why an attempt did not succeed: the answer, or the loss of the
 // connection, that came before the next one.
-func (t *teller) failure(s *story.Send, next time.Duration) {
+func (t *teller) failure(s *eventlog.Send, next time.Duration) {
 	for i := range t.Answers {
 		a := &t.Answers[i]
 		if a.Batch == s.Batch && a.Broker == s.Broker && a.At > s.At && a.At <= next {
@@ -79,18 +79,18 @@ func (t *teller) failure(s *story.Send, next time.Duration) {
 }
 
 // ended is when and how a batch ended for its producer.
-func (t *teller) ended(batch int32) (story.BatchEnd, bool) {
+func (t *teller) ended(batch int32) (eventlog.BatchEnd, bool) {
 	for i := range t.BatchEnds {
 		if t.BatchEnds[i].Batch == batch {
 			return t.BatchEnds[i], true
 		}
 	}
-	return story.BatchEnd{}, false
+	return eventlog.BatchEnd{}, false
 }
 
 // appends are a batch's appends by leaders.
-func (t *teller) appends(batch int32) []story.Append {
-	var out []story.Append
+func (t *teller) appends(batch int32) []eventlog.Append {
+	var out []eventlog.Append
 	for i := range t.Appends {
 		if t.Appends[i].Batch == batch {
 			out = append(out, t.Appends[i])
@@ -100,7 +100,7 @@ func (t *teller) appends(batch int32) []story.Append {
 }
 
 // appended tells of a batch's appends. Index is the record's place in it.
-func (t *teller) appended(appends []story.Append, index int32) {
+func (t *teller) appended(appends []eventlog.Append, index int32) {
 	for i, a := range appends {
 		again := ""
 		if i > 0 {
@@ -114,7 +114,7 @@ func (t *teller) appended(appends []story.Append, index int32) {
 // acknowledged tells of a batch's acknowledgement, if there was one.
 func (t *teller) acknowledged(batch int32, acks scenarios.Acks) {
 	end, known := t.ended(batch)
-	if !known || end.Why != story.Acked {
+	if !known || end.Why != eventlog.Acked {
 		return
 	}
 	switch acks {
@@ -133,7 +133,7 @@ type holding struct {
 	broker int32
 	has    bool
 	offset int64
-	why    story.CutKind // of a loss; 0: by retention
+	why    eventlog.CutKind // of a loss; 0: by retention
 }
 
 // A custody follows which logs hold a batch.
@@ -189,7 +189,7 @@ func (c *custody) gain(at time.Duration, broker int32, offset int64) {
 	c.out = append(c.out, holding{at: at, broker: broker, has: true, offset: offset})
 }
 
-func (c *custody) copied(k *story.Copy) {
+func (c *custody) copied(k *eventlog.Copy) {
 	if k.Leader < 0 {
 		return
 	}
@@ -200,7 +200,7 @@ func (c *custody) copied(k *story.Copy) {
 	}
 }
 
-func (c *custody) lose(at time.Duration, broker int32, from, to int64, why story.CutKind) {
+func (c *custody) lose(at time.Duration, broker int32, from, to int64, why eventlog.CutKind) {
 	kept := c.at[broker][:0]
 	for _, offset := range c.at[broker] {
 		if offset >= from && offset < to {
@@ -239,7 +239,7 @@ func (t *teller) copyDelay() (median, p99 time.Duration, known bool) {
 	if len(t.Faults) > 0 {
 		until = t.Faults[0].At
 	}
-	marks := make([][]story.Mark, len(t.Partitions))
+	marks := make([][]eventlog.Mark, len(t.Partitions))
 	for _, m := range t.Marks {
 		if m.At <= until {
 			marks[m.Partition] = append(marks[m.Partition], m)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -165,7 +165,7 @@ func widerAutoscaler(s *scene) []Cure {
 // waitForReplicas is acks=all for the producers that do not wait for replicas, with as many as make that worth
 // something.
 func waitForReplicas(s *scene) []Cure {
-	t := teller{Story: &story.Story{Spec: s.spec}}
+	t := teller{Story: &eventlog.Story{Spec: s.spec}}
 	var all []Cure
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
@@ -213,7 +213,7 @@ func moreControllers(s *scene) []Cure {
 
 // secondReplica gives the partitions of an unreplicated topic a follower that can take over.
 func secondReplica(s *scene) []Cure {
-	t := teller{Story: &story.Story{Spec: s.spec}}
+	t := teller{Story: &eventlog.Story{Spec: s.spec}}
 	var all []Cure
 	for i := range s.spec.Topics {
 		if topic := &s.spec.Topics[i]; topic.ReplicationFactor == 1 {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -98,8 +98,8 @@ func waitsFor(calls []float64, f *scenarios.Fault, from, to time.Duration) bool 
 func (t *teller) service(i int32) string { return t.Spec.Services[i].Name }
 
 // longestJam is that of a service that is called from outside, else of any; nil if there was none.
-func (t *teller) longestJam() *story.Jam {
-	var longest *story.Jam
+func (t *teller) longestJam() *eventlog.Jam {
+	var longest *eventlog.Jam
 	for _, outside := range []bool{true, false} {
 		for i := range t.Jams {
 			j := &t.Jams[i]
@@ -124,7 +124,7 @@ func (t *teller) calledFromOutside(service int) bool {
 }
 
 // jamOf is the first jam of a service that began before an instant; nil if there was none.
-func (t *teller) jamOf(service int32, before time.Duration) *story.Jam {
+func (t *teller) jamOf(service int32, before time.Duration) *eventlog.Jam {
 	for i := range t.Jams {
 		if j := &t.Jams[i]; j.Service == service && j.From <= before {
 			return j

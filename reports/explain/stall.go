@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -49,7 +49,7 @@ func (t *teller) stalled() bool {
 }
 
 // appendsUntil are a batch's appends until an instant.
-func (t *teller) appendsUntil(batch int32, until time.Duration) []story.Append {
+func (t *teller) appendsUntil(batch int32, until time.Duration) []eventlog.Append {
 	all := t.appends(batch)
 	for i := range all {
 		if all[i].At > until {
@@ -71,7 +71,7 @@ func (t *teller) anyProducer(p int32) *scenarios.Producer {
 
 // waited is the oldest record that waited in a stall, and how many there were when it
 // ended.
-func (t *teller) waited(p int32, s story.Stall) (oldest int32, n int) {
+func (t *teller) waited(p int32, s eventlog.Stall) (oldest int32, n int) {
 	ended := map[int32]time.Duration{}
 	for i := range t.BatchEnds {
 		ended[t.BatchEnds[i].Batch] = t.BatchEnds[i].At
@@ -97,9 +97,9 @@ func (t *teller) waited(p int32, s story.Stall) (oldest int32, n int) {
 }
 
 // stallBegins tells what came before the silence.
-func (t *teller) stallBegins(p int32, s story.Stall) {
+func (t *teller) stallBegins(p int32, s eventlog.Stall) {
 	for i := range t.BatchEnds {
-		if e := &t.BatchEnds[i]; e.At == s.From && e.Why == story.Acked && t.Batches[e.Batch].Partition == p {
+		if e := &t.BatchEnds[i]; e.At == s.From && e.Why == eventlog.Acked && t.Batches[e.Batch].Partition == p {
 			t.step(s.From, "the last acknowledgement of %s before the stall", t.Partitions[p].Name)
 			return
 		}
@@ -112,14 +112,14 @@ func (t *teller) stallBegins(p int32, s story.Stall) {
 }
 
 // stallEnds tells what ended it.
-func (t *teller) stallEnds(p int32, s story.Stall) {
+func (t *teller) stallEnds(p int32, s eventlog.Stall) {
 	failed := false
 	for i := range t.BatchEnds {
 		e := &t.BatchEnds[i]
 		if e.At != s.To || t.Batches[e.Batch].Partition != p {
 			continue
 		}
-		if e.Why == story.Acked {
+		if e.Why == eventlog.Acked {
 			t.step(s.To, "%s is acknowledged again, and the stall is over", t.Partitions[p].Name)
 			return
 		}

@@ -1,12 +1,12 @@
 package explain
 
-import "github.com/kafkasim/kafkasim/reports/result/story"
+import "github.com/kafkasim/kafkasim/models/result/eventlog"
 
 // topicsOf returns the topic of the record that the explanation of a loss follows. It returns nil
 // for any other metric.
-func topicsOf(s *story.Story, metric string) []string {
+func topicsOf(s *eventlog.Story, metric string) []string {
 	t := teller{Story: s}
-	for _, end := range story.Losses() {
+	for _, end := range eventlog.Losses() {
 		if end.Metric() != metric {
 			continue
 		}
@@ -14,7 +14,7 @@ func topicsOf(s *story.Story, metric string) []string {
 		if id < 0 {
 			return nil
 		}
-		if batch := s.Records[id].Batch; batch != story.Nobody {
+		if batch := s.Records[id].Batch; batch != eventlog.Nobody {
 			if topic := t.topicOf(s.Batches[batch].Partition); topic != nil {
 				return []string{topic.Name}
 			}

@@ -5,15 +5,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
 // aborted says whether a record was in a transaction that was aborted.
-func (t *teller) aborted(r *story.Record) bool { return r.Batch >= 0 && t.Batches[r.Batch].Aborted }
+func (t *teller) aborted(r *eventlog.Record) bool { return r.Batch >= 0 && t.Batches[r.Batch].Aborted }
 
 // leftOpen tells of a record in the transaction that was open when its producer died.
-func (t *teller) leftOpen(r *story.Record, died time.Duration) {
+func (t *teller) leftOpen(r *eventlog.Record, died time.Duration) {
 	t.told.Class = "left open"
 	t.attempts(r.Batch, died)
 	t.appended(t.appends(r.Batch), r.Index)
@@ -28,10 +28,10 @@ func (t *teller) leftOpen(r *story.Record, died time.Duration) {
 const classTimedOut = "transaction timeout"
 
 // transactionTimedOut explains a record in a transaction that the coordinator aborted while its producer was running.
-func (t *teller) transactionTimedOut(r *story.Record) {
+func (t *teller) transactionTimedOut(r *eventlog.Record) {
 	t.told.Class = classTimedOut
 	aborted := r.At
-	if i := slices.IndexFunc(t.Timeouts, func(x story.TransactionTimeout) bool {
+	if i := slices.IndexFunc(t.Timeouts, func(x eventlog.TransactionTimeout) bool {
 		return x.Producer == r.Producer && x.Epoch == t.Batches[r.Batch].Transaction
 	}); i >= 0 {
 		aborted = t.Timeouts[i].At

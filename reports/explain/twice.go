@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -81,7 +81,7 @@ func (t *teller) slowAnswer(batch int32) time.Duration {
 			continue
 		}
 		for k := range t.Lives {
-			if l := &t.Lives[k]; l.Node == s.Broker && l.What == story.Resumed && l.At > s.At {
+			if l := &t.Lives[k]; l.Node == s.Broker && l.What == eventlog.Resumed && l.At > s.At {
 				return l.At - s.At
 			}
 		}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // Where is the replication, from 0, to look into for a metric: the first in which it happened, of a stall or a lag
@@ -77,7 +77,7 @@ func behind(metric string) []string {
 	case family == "requests":
 		return Unanswered()
 	case family == "durability", family == "loss":
-		return []string{story.LostAcked.Metric(), AtRisk}
+		return []string{eventlog.LostAcked.Metric(), AtRisk}
 	case family == "lag", family == "rebalance", name == "delivery.latency", name == "view.age":
 		return []string{Lag}
 	case family == "produce", family == "leaderless", family == "leader", strings.HasPrefix(family, "under_"):

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // A faultMark is a fault on a time line: a dashed line where it begins, a tint

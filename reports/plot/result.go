@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // timeHeight is the height of a time line's figure with its title, in points.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // approximations lists the metrics that the model estimates only roughly, with the reasons.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // TestWhatIsToBeTriedCanBePasted: a shell takes it as one flag, and runs nothing of a name.

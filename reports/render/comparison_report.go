@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/plot"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // ComparisonHTML writes a comparison of two results as one page: what differs in words, how the worst

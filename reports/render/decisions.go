@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // mostDecisions is how many of a group's decisions a page lists.

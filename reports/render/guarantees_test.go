@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // TestGuaranteesInAFewLines: of each kind a terminal has the weakest; what is not kept stands by its

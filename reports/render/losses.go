@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // lossWords say of each end of a record that nobody wanted how it comes about under Kafka's rules.

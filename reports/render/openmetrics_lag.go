@@ -3,7 +3,7 @@ package render
 import (
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // lagByTopic adds up the committed lag of a group's partitions, as kafka_exporter does.

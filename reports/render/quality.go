@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/quality"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/reports/alerts/quality"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // Quality writes how good alert rules are: in words, by failure, and as a table of rules and failures. The only errors are w's.

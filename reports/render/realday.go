@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
 	"github.com/kafkasim/kafkasim/reports/plot"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // RealDay writes how a simulated day differs from a measured one as tables. No line is

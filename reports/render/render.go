@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // TerminalOptions say what the terminal can show.

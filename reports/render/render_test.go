@@ -11,10 +11,10 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/kafkasim/kafkasim/reports/check"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/resulttest"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -67,7 +67,7 @@ func crash(t *testing.T) *result.Set {
 		runs = append(runs, r)
 	}
 	set := resulttest.Set(t, resulttest.Header(), runs...)
-	check.Judge(set, &scenarios.Spec{Objectives: []scenarios.Objective{
+	objectives.Judge(set, &scenarios.Spec{Objectives: []scenarios.Objective{
 		{Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Op: scenarios.OpGreaterEqual, Value: 5},
 		{Expression: "p99(produce.latency) < 50 ms", Aggregate: scenarios.AggregateQuantile, Quantile: 0.99, Metric: "produce.latency", Op: scenarios.OpLess, Value: 0.05},
 		{Expression: "max(produce.stall) < 60 s", Aggregate: scenarios.AggregateMax, Metric: "produce.stall", Op: scenarios.OpLess, Value: 60},

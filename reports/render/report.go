@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/plot"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // sections make what a report of a result has below its title, in their order: what happened and the

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // Tenants writes what each gets on a shared cluster, with quotas and alone, and what that costs. No line is longer than

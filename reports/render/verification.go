@@ -6,7 +6,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 

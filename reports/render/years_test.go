@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // TestYearsTellOfPartitionsNotOfWriters: where these have a standby they do not wait for as long as a partition

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // cluster draws the lives of the servers: what keeps each from its work, and what the
@@ -21,20 +21,20 @@ func (t *tracer) cluster() {
 		b := &t.Brokers[i]
 		name := ""
 		switch b.What {
-		case story.Registered:
+		case eventlog.Registered:
 			name = "registered"
-		case story.Fenced:
+		case eventlog.Fenced:
 			name = "fenced"
-		case story.Unfenced:
+		case eventlog.Unfenced:
 			name = "unfenced"
-		case story.InShutdown:
+		case eventlog.InShutdown:
 			name = "controlled shutdown"
 		}
 		t.instant(t.process(b.Broker), lifeThread, b.At, name, "fencing")
 	}
 	for i := range t.Cuts {
 		c := &t.Cuts[i]
-		name := map[story.CutKind]string{story.Truncated: "truncated", story.Unsynced: "unsynced bytes lost", story.Wiped: "disks lost"}[c.Why]
+		name := map[eventlog.CutKind]string{eventlog.Truncated: "truncated", eventlog.Unsynced: "unsynced bytes lost", eventlog.Wiped: "disks lost"}[c.Why]
 		t.instant(t.process(c.Broker), partition(c.Partition), c.At, name, "log", arg{name: "from offset", value: c.From}, arg{name: "records", value: c.To - c.From})
 	}
 	for i := range t.Removals {
@@ -52,21 +52,21 @@ func (t *tracer) cluster() {
 }
 
 // lifeName is what a process is from a change of its life on; "" is at work.
-func lifeName(what story.LifeKind) string {
+func lifeName(what eventlog.LifeKind) string {
 	switch what {
-	case story.Died:
+	case eventlog.Died:
 		return "down (killed)"
-	case story.MachineDied:
+	case eventlog.MachineDied:
 		return "down (machine lost)"
-	case story.Stopping:
+	case eventlog.Stopping:
 		return "stopping"
-	case story.Exited:
+	case eventlog.Exited:
 		return "down (stopped)"
-	case story.Started:
+	case eventlog.Started:
 		return "starting"
-	case story.Froze:
+	case eventlog.Froze:
 		return "paused"
-	case story.Serves, story.Resumed:
+	case eventlog.Serves, eventlog.Resumed:
 	}
 	return ""
 }
@@ -86,7 +86,7 @@ func (t *tracer) life(node int32) {
 		}
 		until(l.At)
 		since, is = l.At, lifeName(l.What)
-		if l.What == story.Started && node >= t.BrokerCount {
+		if l.What == eventlog.Started && node >= t.BrokerCount {
 			is = "" // a controller is there at once
 		}
 	}
@@ -97,7 +97,7 @@ func (t *tracer) life(node int32) {
 // active controller.
 func (t *tracer) metadata() {
 	pid := t.pids.metadata
-	changes := make([][]*story.Registration, len(t.Partitions))
+	changes := make([][]*eventlog.Registration, len(t.Partitions))
 	for i := range t.Elections {
 		e := &t.Elections[i]
 		changes[e.Partition] = append(changes[e.Partition], e)
@@ -117,7 +117,7 @@ func (t *tracer) metadata() {
 		if i+1 < len(t.Controllers) {
 			to = t.Controllers[i+1].At
 		}
-		if c.Node != story.Nobody {
+		if c.Node != eventlog.Nobody {
 			name = t.NodeName(c.Node) + " is active"
 		}
 		t.span(pid, lifeThread, c.At, to, name, "metadata")
@@ -125,9 +125,9 @@ func (t *tracer) metadata() {
 }
 
 // stateName is what the controller says of a partition.
-func (t *tracer) stateName(p int32, s *story.State) string {
+func (t *tracer) stateName(p int32, s *eventlog.State) string {
 	leader := "no leader"
-	if s.Leader != story.Nobody {
+	if s.Leader != eventlog.Nobody {
 		leader = fmt.Sprintf("leader %d", s.Leader+1)
 	}
 	name := leader + ", ISR " + t.Partitions[p].Brokers(s.ISR)
@@ -138,20 +138,20 @@ func (t *tracer) stateName(p int32, s *story.State) string {
 }
 
 // changed marks an election, or a change of the ISR.
-func (t *tracer) changed(p int32, e *story.Registration) {
+func (t *tracer) changed(p int32, e *eventlog.Registration) {
 	mark := func(name, category string) {
 		t.instant(t.pids.metadata, partition(p), e.At, name, category, arg{name: "leader epoch", value: int64(e.After.Epoch)}, arg{name: "ISR", text: t.Partitions[p].Brokers(e.After.ISR)})
 	}
 	switch e.Kind {
-	case story.Clean:
+	case eventlog.Clean:
 		mark(fmt.Sprintf("clean election of broker %d", e.After.Leader+1), "election")
-	case story.Preferred:
+	case eventlog.Preferred:
 		mark(fmt.Sprintf("preferred election of broker %d", e.After.Leader+1), "election")
-	case story.Unclean:
+	case eventlog.Unclean:
 		mark(fmt.Sprintf("unclean election of broker %d", e.After.Leader+1), "election")
-	case story.LastKnownLeader:
+	case eventlog.LastKnownLeader:
 		mark(fmt.Sprintf("election of the last known leader, broker %d", e.After.Leader+1), "election")
-	case story.NoElection:
+	case eventlog.NoElection:
 	}
 	if out := e.Before.ISR &^ e.After.ISR; out != 0 {
 		mark("ISR loses "+t.Partitions[p].Brokers(out), "isr")
@@ -182,7 +182,7 @@ func (t *tracer) fault(index int32) {
 			}
 			open++
 			where := "links"
-			if f.Node != story.Nobody {
+			if f.Node != eventlog.Nobody {
 				where = t.NodeName(f.Node)
 			}
 			t.instant(pid, tid, f.At, name, "fault", arg{name: "at", text: where})

@@ -16,8 +16,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // Most is how many events a trace may have: some 300 MB, which a browser still loads.
@@ -57,7 +57,7 @@ const slice = time.Microsecond
 
 // A tracer makes the events of a story.
 type tracer struct {
-	*story.Story
+	*eventlog.Story
 	events []event
 	pids   pids
 	flows  int64
@@ -68,10 +68,10 @@ type pids struct{ broker, controller, metadata, faults, producer, group int32 }
 
 // Write writes the trace of a story and says how many events it has. It writes nothing
 // and returns a *TooLargeError where there are more than Most.
-func Write(to io.Writer, s *story.Story) (events int, err error) { return write(to, s, Most) }
+func Write(to io.Writer, s *eventlog.Story) (events int, err error) { return write(to, s, Most) }
 
 // write is Write with a limit.
-func write(to io.Writer, s *story.Story, most int) (events int, err error) {
+func write(to io.Writer, s *eventlog.Story, most int) (events int, err error) {
 	t := &tracer{Story: s}
 	t.number()
 	t.cluster()

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
@@ -28,7 +28,7 @@ type traced struct {
 }
 
 // follow tells the first replication of an embedded scenario.
-func follow(t *testing.T, name string, sets ...string) *story.Story {
+func follow(t *testing.T, name string, sets ...string) *eventlog.Story {
 	t.Helper()
 	e, found := scenarios.ByName(name)
 	if !found {
@@ -54,7 +54,7 @@ func follow(t *testing.T, name string, sets ...string) *story.Story {
 }
 
 // load is the trace of a story as a viewer reads it.
-func load(t *testing.T, s *story.Story) []traced {
+func load(t *testing.T, s *eventlog.Story) []traced {
 	t.Helper()
 	var text bytes.Buffer
 	n, err := Write(&text, s)
@@ -247,7 +247,7 @@ func TestATraceShowsWhatHappened(t *testing.T) {
 	}
 	want := 0
 	for i := range s.Elections {
-		if e := &s.Elections[i]; e.Kind != story.NoElection {
+		if e := &s.Elections[i]; e.Kind != eventlog.NoElection {
 			want++
 		}
 	}
@@ -257,7 +257,7 @@ func TestATraceShowsWhatHappened(t *testing.T) {
 }
 
 // produced is how many of a story's appends are of records, each by a request.
-func produced(s *story.Story) int {
+func produced(s *eventlog.Story) int {
 	n := 0
 	for i := range s.Appends {
 		if s.Batches[s.Appends[i].Batch].First >= 0 {
@@ -268,7 +268,7 @@ func produced(s *story.Story) int {
 }
 
 // afterStart is how many appends the scenario's time has seen.
-func afterStart(s *story.Story) int {
+func afterStart(s *eventlog.Story) int {
 	n := 0
 	for i := range s.Appends {
 		if s.Appends[i].At+slice > 0 {

@@ -3,7 +3,7 @@ package trace
 import (
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/reports/result/story"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
 // producers draws each instance: its sends and answers, by partition, its batches from
@@ -39,7 +39,7 @@ func (t *tracer) producers() {
 			begun[e.Batch] = false
 			t.add(event{at: e.At, phase: 'e', pid: t.pids.producer + b.Producer, tid: partition(b.Partition), id: int64(e.Batch), name: "batch", category: "batch"})
 		}
-		if e.Why != story.Acked {
+		if e.Why != eventlog.Acked {
 			t.instant(t.pids.producer+b.Producer, partition(b.Partition), e.At, "batch given up", "loss", arg{name: "batch", value: int64(e.Batch)}, arg{name: "records", value: int64(b.Count)})
 		}
 	}
@@ -111,7 +111,7 @@ func (t *tracer) replication() {
 }
 
 // copied draws a follower's append, and a flow from the leader's last append in it.
-func (t *tracer) copied(k *story.Copy, logs [][]place, ends [][]int64) {
+func (t *tracer) copied(k *eventlog.Copy, logs [][]place, ends [][]int64) {
 	here := place{k.At, t.process(k.Broker), partition(k.Partition)}
 	t.span(here.pid, here.tid, k.At, k.At+slice, fmt.Sprintf("copy from broker %d", k.Leader+1), "replicate",
 		arg{name: "offset", value: k.Base}, arg{name: "records", value: k.End - k.Base})
@@ -192,7 +192,7 @@ func (t *tracer) memberThread(i, which int32) (pid, tid int32) {
 // groupStates draws a group's states.
 func (t *tracer) groupStates() {
 	for g := range t.Spec.Groups {
-		var last *story.GroupState
+		var last *eventlog.GroupState
 		until := t.End
 		for i := range t.Groups {
 			s := &t.Groups[i]
@@ -215,7 +215,7 @@ func (t *tracer) polls() {
 	since := make([]int, len(t.Members)) // first of Polls that is in hand, from 1
 	records := make([]int64, len(t.Members))
 	next := 0
-	end := func(i int32, e story.PollEnd) {
+	end := func(i int32, e eventlog.PollEnd) {
 		if since[i] == 0 {
 			return
 		}
@@ -236,6 +236,6 @@ func (t *tracer) polls() {
 		end(e.Member, e)
 	}
 	for i := range t.Members {
-		end(int32(i), story.PollEnd{At: t.End})
+		end(int32(i), eventlog.PollEnd{At: t.End})
 	}
 }

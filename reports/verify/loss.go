@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // lossRows hold the share of repetitions in which acknowledged records were lost

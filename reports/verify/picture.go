@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 

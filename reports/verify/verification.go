@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // A Verification is what came of holding predictions against measurements. Its

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // words say what missed in a row, and by how much.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // TestBrokersAreBoughtForWhatTheyMend and for nothing else: not for records that are lost because producers do not

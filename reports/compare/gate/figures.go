@@ -3,7 +3,7 @@ package gate
 import (
 	"cmp"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // A Figure is one number of a scenario, as people read it in a diff.

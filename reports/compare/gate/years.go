@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // years holds the nines of two sums over incidents against each other. They are expected values, and

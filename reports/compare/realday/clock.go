@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // A clock is what people's clocks show when the run begins. What has the times of
 // Prometheus, which are of UTC, is brought to it.
 type clock struct {
-	begins table.Moment
+	begins timeseries.Moment
 	known  bool          // a trace or the user says when that is; else it is midnight
 	ahead  time.Duration // of UTC
 	told   bool          // the user says so
@@ -27,8 +27,8 @@ type clock struct {
 // clockOf is that of a run whose traffic says what the clock shows at its beginning, if it
 // does, and of which the user says that, if he does.
 func clockOf(trace, user string) clock {
-	begins, err := table.ParseMoment(trace)
-	told, errTold := table.ParseMoment(user)
+	begins, err := timeseries.ParseMoment(trace)
+	told, errTold := timeseries.ParseMoment(user)
 	if errTold != nil {
 		return clock{begins: begins, known: err == nil}
 	}
@@ -40,7 +40,7 @@ func clockOf(trace, user string) clock {
 
 // shown is what this clock shows at a moment: since 1970 if that has a date, else since a
 // midnight.
-func (c *clock) shown(m table.Moment) time.Duration {
+func (c *clock) shown(m timeseries.Moment) time.Duration {
 	at := m.Date + m.OfDay
 	if m.Zoned {
 		at += c.ahead - m.Ahead
@@ -57,7 +57,7 @@ func ofDay(at time.Duration) time.Duration { return (at%day + day) % day }
 // after is how long after the run's beginning the first time of a file is: by their dates if
 // the run has seen a good part of it, else by the time of day. folds says that what lies beyond
 // the run's end may stand for the same time of the day before.
-func (c *clock) after(t *table.Times, end time.Duration) (by time.Duration, folds bool) {
+func (c *clock) after(t *timeseries.Times, end time.Duration) (by time.Duration, folds bool) {
 	if !t.Clock {
 		return 0, false
 	}
@@ -73,7 +73,7 @@ func (c *clock) after(t *table.Times, end time.Duration) (by time.Duration, fold
 }
 
 // place puts a column on the time of a run that lasts until end.
-func (c *clock) place(t *table.Times, column *Column, end time.Duration) Column {
+func (c *clock) place(t *timeseries.Times, column *Column, end time.Duration) Column {
 	by, folds := c.after(t, end)
 	after := column.between(0, end, by)
 	if !folds {
@@ -103,7 +103,7 @@ func zones() []time.Duration {
 func (c *clock) findZone(run *traffic, all []Measured) (doubt string) {
 	var zoned, others []string
 	var says time.Duration
-	add := func(m *table.Moment, name string) {
+	add := func(m *timeseries.Moment, name string) {
 		if m.Zoned {
 			zoned, says = append(zoned, name), cmp.Or(says, m.Ahead)
 		} else {

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // Kind is a quantity that a day is compared by.
@@ -28,7 +28,7 @@ type words struct {
 	value  string // a single value of it
 	title  string // of a figure
 	unit   string
-	// heading is what stands in a table for it, for table.Meant.
+	// heading is what stands in a table for it, for timeseries.Meant.
 	heading string
 }
 
@@ -77,13 +77,13 @@ func (k Kind) subject() Kind {
 }
 
 // in is the kind whose values have a unit, as cells may say: a lag of 45 s; 0 if there is none.
-func (k Kind) in(unit table.Unit) Kind {
+func (k Kind) in(unit timeseries.Unit) Kind {
 	switch {
-	case k.Unit() == "s" && unit == table.Seconds, k == Bytes && unit == table.Bytes, k != LagTime && k != Bytes && unit == table.Records:
+	case k.Unit() == "s" && unit == timeseries.Seconds, k == Bytes && unit == timeseries.Bytes, k != LagTime && k != Bytes && unit == timeseries.Records:
 		return k
-	case k == Lag && unit == table.Seconds:
+	case k == Lag && unit == timeseries.Seconds:
 		return LagTime
-	case k == Traffic && unit == table.Bytes:
+	case k == Traffic && unit == timeseries.Bytes:
 		return Bytes
 	}
 	return 0
@@ -137,16 +137,16 @@ func kindOf(heading string) Kind {
 }
 
 func kindByWords(name string) Kind {
-	switch m := table.Meant(name); {
-	case m.Of == table.In && m.Unit == table.Records:
+	switch m := timeseries.Meant(name); {
+	case m.Of == timeseries.In && m.Unit == timeseries.Records:
 		return Traffic
-	case m.Of == table.In && m.Unit == table.Bytes:
+	case m.Of == timeseries.In && m.Unit == timeseries.Bytes:
 		return Bytes
-	case m.Of == table.Lag && m.Unit == table.Records:
+	case m.Of == timeseries.Lag && m.Unit == timeseries.Records:
 		return Lag
-	case m.Of == table.Lag && m.Unit == table.Seconds:
+	case m.Of == timeseries.Lag && m.Unit == timeseries.Seconds:
 		return LagTime
-	case m.Of == table.Members:
+	case m.Of == timeseries.Members:
 		return Members
 	}
 	return 0

@@ -9,13 +9,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 // Measured is what a file says of a real day.
 type Measured struct {
 	Source  string
-	Times   table.Times
+	Times   timeseries.Times
 	Columns []Column
 	Doubts  []string // what it may mean instead
 	Notes   []string // how it was read
@@ -37,7 +37,7 @@ type thing struct {
 // the user. groups are the consumer groups of the run.
 func Read(source string, text []byte, as Kind, groups []string) (*Measured, error) {
 	m := &Measured{Source: source}
-	t, err := table.Read(text)
+	t, err := timeseries.Read(text)
 	if err == nil {
 		m.Times = t.Times()
 		err = m.read(t, as, groups)
@@ -48,7 +48,7 @@ func Read(source string, text []byte, as Kind, groups []string) (*Measured, erro
 	return m, nil
 }
 
-func (m *Measured) read(t *table.Table, as Kind, groups []string) error {
+func (m *Measured) read(t *timeseries.Table, as Kind, groups []string) error {
 	things, left, err := m.choose(t, as, groups)
 	if err != nil {
 		return err
@@ -98,19 +98,19 @@ func (m *Measured) readAs(things []thing) string {
 }
 
 // call writes what its columns hold into their headings.
-func (one *thing) call(t *table.Table, kind Kind) {
+func (one *thing) call(t *timeseries.Table, kind Kind) {
 	for _, column := range one.columns {
 		t.Headings[column] = kind.words().heading + " " + t.Headings[column]
 	}
 }
 
 // values are the sum of its columns or, of what each has by itself, the highest.
-func (one *thing) values(t *table.Table) (table.Meaning, []float64, error) {
+func (one *thing) values(t *timeseries.Table) (timeseries.Meaning, []float64, error) {
 	if !one.kind.isWorst() {
 		return t.Column(one.columns...)
 	}
 	var worst []float64
-	var m table.Meaning
+	var m timeseries.Meaning
 	for _, column := range one.columns {
 		meaning, values, err := t.Column(column)
 		if err != nil {
@@ -144,7 +144,7 @@ func Distinct(all []Measured) error {
 }
 
 // thingsOf are what a table is about.
-func thingsOf(t *table.Table) []thing {
+func thingsOf(t *timeseries.Table) []thing {
 	var all []thing
 	for _, column := range t.Values() {
 		name := t.Headings[column]
@@ -161,7 +161,7 @@ func thingsOf(t *table.Table) []thing {
 }
 
 // choose finds what a day is compared by, and says what else there is.
-func (m *Measured) choose(t *table.Table, as Kind, groups []string) (things []thing, left []string, err error) {
+func (m *Measured) choose(t *timeseries.Table, as Kind, groups []string) (things []thing, left []string, err error) {
 	all := thingsOf(t)
 	if len(all) == 0 {
 		return nil, nil, errors.New("there are no numbers beside the times")
@@ -197,7 +197,7 @@ func (m *Measured) choose(t *table.Table, as Kind, groups []string) (things []th
 }
 
 // chooseOne finds what the user calls by a name.
-func (m *Measured) chooseOne(t *table.Table, all []thing, as Kind, groups []string) (things []thing, left []string, err error) {
+func (m *Measured) chooseOne(t *timeseries.Table, all []thing, as Kind, groups []string) (things []thing, left []string, err error) {
 	fits := func(one thing) bool { return len(all) == 1 || one.kind.subject() == as.subject() }
 	if !slices.ContainsFunc(all, fits) && as.isGroups() { // columns may be called after groups alone
 		fits = func(one thing) bool { return groupIn(one.name, groups) != "" }
@@ -225,7 +225,7 @@ func (m *Measured) chooseOne(t *table.Table, all []thing, as Kind, groups []stri
 
 // byGroup takes things apart that are of several consumer groups, and leaves out what is of none
 // that the run has.
-func (m *Measured) byGroup(t *table.Table, things []thing, groups []string) (all []thing, left []string, err error) {
+func (m *Measured) byGroup(t *timeseries.Table, things []thing, groups []string) (all []thing, left []string, err error) {
 	for _, one := range things {
 		own, others := []thing{one}, []string(nil)
 		if one.kind.isGroups() {
@@ -253,7 +253,7 @@ func (m *Measured) byGroup(t *table.Table, things []thing, groups []string) (all
 }
 
 // groupsOf are the parts of a thing that are of a group of the run, or all of it if none is.
-func (m *Measured) groupsOf(t *table.Table, all thing, groups []string) (own []thing, left []string) {
+func (m *Measured) groupsOf(t *timeseries.Table, all thing, groups []string) (own []thing, left []string) {
 	if !t.Series {
 		all.group = groupIn(all.name, groups)
 		return []thing{all}, nil

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
-	"github.com/kafkasim/kafkasim/scenarios/table"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
 const day = 24 * time.Hour
@@ -62,7 +62,7 @@ const (
 
 // CheckStart says what is wrong with a time at which a run is said to begin.
 func CheckStart(starts string) error {
-	_, err := table.ParseMoment(starts)
+	_, err := timeseries.ParseMoment(starts)
 	if starts == "" {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/result"
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // Title is what a figure of a line is called.

@@ -1,0 +1,15 @@
+package markov
+
+import "slices"
+
+// Copysets are the different replica sets of a placement: partitions on the same brokers are lost
+// together. Each set is sorted, and they are in order.
+func Copysets[B ~int | ~int32](placement [][]B) [][]B {
+	sets := make([][]B, len(placement))
+	for i := range placement {
+		sets[i] = slices.Clone(placement[i])
+		slices.Sort(sets[i])
+	}
+	slices.SortFunc(sets, slices.Compare)
+	return slices.CompactFunc(sets, slices.Equal)
+}

@@ -1,0 +1,79 @@
+package scrape_test
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// TestSeriesPage holds docs/series.md to the table of names. GOLDEN=update writes it again.
+func TestSeriesPage(t *testing.T) {
+	t.Parallel()
+	const page, mark = "../../../docs/series.md", "<!-- series: written by a test -->\n"
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, _, _ := strings.Cut(string(text), mark)
+	want += mark
+	job := "none"
+	for _, f := range scrape.Families() {
+		if f.Job != job {
+			heading := "Job `" + f.Job + "`"
+			if job = f.Job; job == "" {
+				heading = "Of every target"
+			}
+			want += "\n## " + heading + "\n\n| series | labels | |\n|---|---|---|\n"
+		}
+		want += fmt.Sprintf("| `%s` | %s | %s |\n", f.Name, strings.Join(f.Labels, ", "), f.Meaning)
+	}
+	if os.Getenv("GOLDEN") == "update" {
+		text = []byte(want)
+		if err := os.WriteFile(page, text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if string(text) != want {
+		t.Error("docs/series.md is out of date; GOLDEN=update go test ./models/result/scrape writes it")
+	}
+}
+
+// TestWhatIsExportedCanBeAlertedOn: a name that `run --metrics` writes is one that rules see.
+func TestWhatIsExportedCanBeAlertedOn(t *testing.T) {
+	t.Parallel()
+	for _, m := range scenarios.Metrics() {
+		for _, k := range m.Kafka {
+			if !slices.ContainsFunc(scrape.Families(), func(f scrape.Family) bool { return strings.TrimSuffix(f.Name, "_total") == k.Name }) {
+				t.Errorf("no family is called %s", k.Name)
+			}
+		}
+	}
+}
+
+func TestALineKeepsItsChanges(t *testing.T) {
+	t.Parallel()
+	values := []float64{3, 3, 3, math.NaN(), math.NaN(), 2, 2, 3}
+	var l scrape.Line
+	for k, v := range values {
+		l.Add(k, v)
+	}
+	double := scrape.Derived(func(k int) float64 { return 2 * l.At(k) }, l)
+	for from := -2; from < len(values); from++ {
+		first := values[max(from, 0)]
+		if got := double.At(from); fmt.Sprint(got) != fmt.Sprint(2*first) {
+			t.Errorf("at %d it is %v, want %v", from, got, 2*first)
+		}
+		for to := max(from, 0); to < len(values); to++ {
+			changes := slices.ContainsFunc(values[max(from, 0):to+1], func(v float64) bool { return fmt.Sprint(v) != fmt.Sprint(first) })
+			if double.Steady(from, to) == changes {
+				t.Errorf("from %d to %d it is steady: %v", from, to, !changes)
+			}
+		}
+	}
+}

@@ -1,0 +1,278 @@
+package alerts
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// incident has a broker away from 60 s to 150 s, and all members of a group from 120 s to 270 s.
+const incident = `scenario: incident
+duration: 6 min
+replications: 1
+cluster: {brokers: 3}
+topics: [{name: events, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}]
+producers: [{name: p, topic: events, rate: 30/s, record_size: 100 B, arrivals: even}]
+consumers: [{group: billing, topics: [events], members: 1, processing: {time: 1 ms}}]
+faults:
+  - {at: 60 s, kind: broker_crash, target: broker 2, duration: 90 s}
+  - {at: 120 s, kind: consumer_crash, target: members of billing, duration: 150 s}
+`
+
+// scraped is the first run of the incident.
+func scraped(t *testing.T) (run *scrape.Run) {
+	t.Helper()
+	simulate(t, "batch", func(_ context.Context, r *scrape.Run) ([]result.Alert, error) {
+		run = r
+		return nil, nil
+	})
+	return run
+}
+
+func simulate(t *testing.T, plane string, watch func(context.Context, *scrape.Run) ([]result.Alert, error)) *result.Set {
+	t.Helper()
+	spec, problems := scenarios.Parse("incident", []byte(incident), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: plane, Workers: 1, Alerts: watch})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+func read(t *testing.T, text string) *Rules {
+	t.Helper()
+	rules, problems := Read([]scenarios.RuleFile{{Name: "rules.yaml", Text: text}})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	return rules
+}
+
+// TestAgainstPromtool gives the scrapes of a run and twenty rules to Prometheus' own test tool, and expects of it, at
+// each evaluation, the alerts that are pending and firing here. The shortcuts that are taken where no rule reads ALERTS
+// have to find the same firings.
+func TestAgainstPromtool(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile(filepath.Join("testdata", "twenty.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := scraped(t)
+	evaluated := func(watched bool) *evaluation {
+		rules := read(t, string(text))
+		for _, r := range rules.all {
+			r.read = r.read || watched
+		}
+		e := rules.begin(newStore(run, -run.At(1), 0)) // promtool's series begin at 0, without a past
+		if err := e.run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		return e
+	}
+	e := evaluated(true)
+	for i, w := range evaluated(false).works {
+		fired := slices.ContainsFunc(w.streams, func(s *stream) bool { return len(s.episodes) > 0 })
+		if w.Alert != "" && fired != (w.Alert != "TooLong") || w.failure != "" {
+			t.Errorf("%s: fired is %v, and it fails by %q", w.Alert, fired, w.failure)
+		}
+		if diff := cmp.Diff(episodesOf(e.works[i]), episodesOf(w)); diff != "" {
+			t.Errorf("%s with shortcuts: %s", w.Alert, diff)
+		}
+	}
+	if e.count != 20 {
+		t.Errorf("%d rules", e.count)
+	}
+	promtool, err := exec.LookPath("promtool")
+	if err != nil {
+		t.Skip("promtool is not installed")
+	}
+	file := filepath.Join(t.TempDir(), "test.yaml")
+	if err := os.WriteFile(file, promtoolTest(t, e), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.CommandContext(t.Context(), promtool, "test", "rules", file).CombinedOutput(); err != nil {
+		t.Errorf("promtool: %v\n%.6000s", err, out)
+	}
+}
+
+func episodesOf(w *work) (all []string) {
+	for _, s := range w.streams {
+		for _, x := range s.episodes {
+			all = append(all, fmt.Sprint(s.name, x.from, x.to))
+		}
+	}
+	return all
+}
+
+// promtoolTest is a unit test of promtool, in JSON, which is YAML.
+func promtoolTest(t *testing.T, e *evaluation) []byte {
+	t.Helper()
+	type object = map[string]any
+	var input, expected []object
+	for _, f := range e.families {
+		for _, s := range e.scraped[f.Name] {
+			var values []string
+			for k := 1; k < s.end; k++ {
+				values = append(values, strings.Replace(strconv.FormatFloat(s.value(k), 'f', -1, 64), "NaN", "stale", 1))
+			}
+			input = append(input, object{"series": s.labels.String(), "values": strings.Join(values, " ")})
+		}
+	}
+	for k := 1; k < e.exposition.Count; k++ {
+		samples := []object{}
+		for _, s := range e.written {
+			if s.labels.Get("__name__") == alertsName && k > s.first && s.value(k-1) == 1 {
+				samples = append(samples, object{"labels": s.labels.String(), "value": 1})
+			}
+		}
+		expected = append(expected, object{"expr": alertsName, "eval_time": fmt.Sprint(e.scrapes.at(k), "ms"), "exp_samples": samples})
+	}
+	rules, _ := filepath.Abs(filepath.Join("testdata", "twenty.yaml"))
+	text, err := json.Marshal(object{
+		"rule_files": []string{rules}, "evaluation_interval": "15s", "group_eval_order": []string{"recorded", "brokers", "groups", "alerts"},
+		"tests": []object{{"interval": "15s", "input_series": input, "promql_expr_test": expected}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+// TestWhatRulesSeeOfAnIncident works out by hand when each rule's condition becomes true. It fires up to a scrape later.
+func TestWhatRulesSeeOfAnIncident(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	cases := []struct {
+		rule     string
+		from, to float64 // seconds after the first fault; NaN: never
+	}{
+		{`expr: 'up{job="kafka", pod="main-kafka-2"} == 0'`, 0, 0},
+		{`expr: up == 0, for: 30s`, 30, 30},
+		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // the session of 9 s, from the last heartbeat
+		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26}, // the exporter refreshes its metadata at every second scrape
+		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // 100 s of records, less up to 5 s that were not committed
+		{`expr: kafka_burrow_total_lag > 3000 and on () kminion_kafka_consumer_group_topic_lag > 3000`, 155, 160},
+		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // its session of 45 s
+		{`expr: 'sum(rate(kafka_topic_partition_current_offset[5m])) < 25'`, math.NaN(), 0},
+		{`expr: 'sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="events"}[5m] offset 1h)) < 28'`, math.NaN(), 0},
+		{`expr: 'delta(kafka_burrow_partition_current_offset[1m]) < 0'`, math.NaN(), 0},
+		{`expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1`, math.NaN(), 0},
+		{`expr: kafka_controller_kafkacontroller_offlinepartitionscount > 0`, math.NaN(), 0},
+		{`expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent < 0.8`, math.NaN(), 0},
+		// 5,000 records of 100 B, or fewer with the headers of their batches. Without the second condition it would fire without the fault too.
+		{`expr: 'kubelet_volume_stats_used_bytes > 5000 * 100 and on () min_over_time(up{job="kafka"}[10m]) == 0'`, 30, 107},
+	}
+	text := "groups:\n- name: g\n  rules:\n"
+	for i, c := range cases {
+		text += fmt.Sprintf("  - {alert: Case%d, %s}\n", i, c.rule)
+	}
+	for _, plane := range []string{"batch", "flow"} {
+		set := simulate(t, plane, read(t, text).Evaluate)
+		for i, a := range result.ByName(set.Alerts) {
+			c, after := cases[i], a.Times[0]
+			if math.IsNaN(after) != math.IsNaN(c.from) || after < c.from || after > c.to+15 || a.False > 0 || a.Unknown != nil {
+				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s", plane, c.rule, after, a.False, a.Unknown, c.from, c.to+15)
+			}
+		}
+		plain := simulate(t, plane, nil)
+		set.Alerts = nil
+		var with, without strings.Builder
+		if set.WriteJSON(&with) != nil || plain.WriteJSON(&without) != nil || with.String() != without.String() {
+			t.Errorf("%s: scraping has changed the run", plane)
+		}
+	}
+}
+
+func TestSilenceWithoutSeriesIsNamed(t *testing.T) {
+	t.Parallel()
+	run := scraped(t)
+	run.WithoutFaults = nil // Counts and EachMinute show when rules are evaluated, by firing in any run
+	all, err := read(t, `
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+spec:
+  groups:
+    - name: alerts
+      labels: {team: kafka}
+      rules:
+        - {alert: Typo, expr: kafka_consumergroup_lagg > 0}
+        - {alert: OtherJob, expr: 'absent(up{job="brokers"})'}
+        - {alert: Either, expr: (kafka_lag or kafka_consumergroup_lag_sum) > 1000}
+        - {alert: Recorded, expr: "heap:used > 0"}
+        - {alert: Filtered, expr: "never:true > 0"}
+        - {alert: Ambiguous, expr: up / on (job) up > 0}
+        - {alert: Always, expr: vector(1)}
+        - {alert: Late, expr: 'max_over_time(kafka_consumergroup_lag_sum[1h]) > 1000', for: 10m}
+        - {alert: Counts, expr: "evaluations >= 9"}
+    - name: slow
+      interval: 1m
+      rules:
+        - {alert: EachMinute, expr: "evaluations >= 6"}
+    - name: records
+      rules:
+        - {record: "heap:used", expr: sum(jvm_memory_used_bytes)}
+        - {record: "never:true", expr: up > 1}
+        - {record: evaluations, expr: evaluations + 1 or vector(1)}
+`).Evaluate(t.Context(), run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, a := range result.ByName(all) {
+		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v", a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.Caught(), a.False, a.Due[0] > 600, a.Error != ""))
+		if want := (run.At(9) - time.Minute).Seconds(); (a.Rule == "Counts" || a.Rule == "EachMinute") && a.Times[0] != want {
+			t.Errorf("%s fired after %v s, want %v: at the ninth scrape, which is the third of each minute", a.Rule, a.Times[0], want)
+		}
+	}
+	if diff := cmp.Diff([]string{
+		"Typo kafka blind=true [kafka_consumergroup_lagg] caught=0 false=0 due=false fails=false",
+		`OtherJob kafka blind=true [up{job="brokers"}] caught=0 false=1 due=false fails=false`,
+		"Either kafka blind=false [kafka_lag] caught=1 false=0 due=false fails=false",
+		"Recorded kafka blind=true [jvm_memory_used_bytes] caught=0 false=0 due=false fails=false",
+		"Filtered kafka blind=false [] caught=0 false=0 due=false fails=false",
+		"Ambiguous kafka blind=false [] caught=0 false=0 due=false fails=true",
+		"Always kafka blind=false [] caught=0 false=1 due=false fails=false",
+		"Late kafka blind=false [] caught=0 false=0 due=true fails=false",
+		"Counts kafka blind=false [] caught=1 false=0 due=false fails=false",
+		"EachMinute  blind=false [] caught=1 false=0 due=false fails=false",
+	}, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestMistakesHaveTheirLine(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: sum(up\n":              "r:5:11: A: could not parse expression",
+		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: up\n    fro: 1m\n":     `r:6:5: there is no key "fro"`,
+		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: up\n    for: 1 min\n":  "r:4:5: ",
+		"groups:\n- name: g\n  rules:\n  - {alert: A, expr: 'up[5m]'}\n":              "r:4:22: A: the expression gives a range vector",
+		"groups:\n- name: g\n  rules:\n  - {alert: A, expr: up, labels: {a: '{{'}}\n": `r:4:5: A: label "a"`,
+		"kind: Secret\n---\n": "r: there is no rule in it",
+		"groups: [\n":         "r: line 1",
+	} {
+		if _, problems := Read([]scenarios.RuleFile{{Name: "r", Text: text}}); len(problems) != 1 || !strings.HasPrefix(problems[0].Error(), want) {
+			t.Errorf("%q: %v, want %s", text, problems, want)
+		}
+	}
+}

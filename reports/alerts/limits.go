@@ -1,0 +1,85 @@
+package alerts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/promql"
+	"github.com/prometheus/prometheus/promql/parser"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// The limits of rule evaluation. Several runs are evaluated at a time, so they are lower than the
+// 50 million of Prometheus' --query.max-samples.
+const (
+	maxSamples = 20_000_000 // that one query holds in memory, at 16 bytes each
+	// maxSubquerySamples applies to one series. The engine copies a subquery's samples several times and
+	// counts them only once.
+	maxSubquerySamples = 5_000_000
+	maxNestedReads     = 1_000_000_000 // samples of one series that nested subqueries read in one evaluation
+	maxCachedSamples   = 5_000_000     // in the answers that are kept for later rules
+	maxWrittenSamples  = 1 << 27       // that all rules write in a run: 1 GiB
+)
+
+var errSampleLimit = errors.New("too many samples")
+
+// unknownStep stands for the scrape interval while rule files are read without a scenario.
+const unknownStep = time.Duration(math.MaxInt64)
+
+// checkSubqueries returns errSampleLimit if a subquery is too large to be evaluated over a time span,
+// which is 0 for one evaluation. A subquery without a step has defaultStep.
+func checkSubqueries(expr parser.Expr, span, defaultStep time.Duration) (err error) {
+	step := func(s *parser.SubqueryExpr) float64 { return cmp.Or(s.Step, defaultStep).Seconds() }
+	parser.Inspect(expr, func(node parser.Node, path []parser.Node) error {
+		s, ok := node.(*parser.SubqueryExpr)
+		if !ok {
+			return nil
+		}
+		seconds, reads := span.Seconds()+s.Range.Seconds(), s.Range.Seconds()/step(s)
+		for _, parent := range path {
+			if outer, ok := parent.(*parser.SubqueryExpr); ok {
+				seconds, reads = seconds+outer.Range.Seconds(), reads*max(1, outer.Range.Seconds()/step(outer))
+			}
+		}
+		const advice = "shorten the range or use a larger step"
+		if samples := math.Ceil(seconds / step(s)); samples > maxSubquerySamples {
+			err = fmt.Errorf("%w: the subquery over %s needs %s per series, and the limit is %s; %s",
+				errSampleLimit, model.Duration(s.Range), result.Number(samples), result.Number(maxSubquerySamples), advice)
+		} else if reads > maxNestedReads {
+			err = fmt.Errorf("%w: the nested subqueries read %s per series, and the limit is %s; %s",
+				errSampleLimit, result.Number(reads), result.Number(maxNestedReads), advice)
+		}
+		return err
+	})
+	return err
+}
+
+// execute runs a query within the limits.
+func (p *prometheus) execute(ctx context.Context, q promql.Query) *promql.Result {
+	if s, ok := q.Statement().(*parser.EvalStmt); ok {
+		if err := checkSubqueries(s.Expr, s.End.Sub(s.Start), p.exposition.Step); err != nil {
+			return &promql.Result{Err: err}
+		}
+	}
+	r := q.Exec(ctx)
+	if _, ok := errors.AsType[promql.ErrTooManySamples](r.Err); ok {
+		r.Err = fmt.Errorf("%w: one evaluation loads more than the limit of %s; select fewer series, shorten the range or use a larger step",
+			errSampleLimit, result.Number(maxSamples))
+	}
+	return r
+}
+
+// checkWritten returns errSampleLimit once the rules have written too much.
+func (s *store) checkWritten() error {
+	if s.writtenSamples <= maxWrittenSamples {
+		return nil
+	}
+	return fmt.Errorf("%w: the rules write more than the limit of %s in a run; record fewer series or simulate a shorter time",
+		errSampleLimit, result.Number(maxWrittenSamples))
+}

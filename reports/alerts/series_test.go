@@ -1,0 +1,192 @@
+package alerts
+
+import (
+	"context"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// An expectation is the value of an expression at every scrape from one second of a run to another.
+type expectation struct {
+	expr     string
+	from, to int
+	want     float64 // NaN: the expression returns nothing
+}
+
+// checkSeries simulates one run in each of the given models and checks the expectations.
+func checkSeries(t *testing.T, planes []string, scenario string, expectations ...expectation) {
+	t.Helper()
+	spec, problems := scenarios.Parse("series", []byte("scenario: series\nreplications: 1\n"+scenario), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	var expressions []string
+	for _, x := range expectations {
+		expressions = append(expressions, x.expr)
+	}
+	for _, plane := range planes {
+		check := func(ctx context.Context, run *scrape.Run) ([]result.Alert, error) {
+			values, err := Values(ctx, run, expressions)
+			for i, x := range expectations[:len(values)] {
+				from, to := max(run.From(time.Duration(x.from)*time.Second), 1), min(run.From(time.Duration(x.to)*time.Second), run.Count)
+				got := values[i][from-1 : to-1] // values start at scrape 1
+				if len(got) == 0 || slices.ContainsFunc(got, func(v float64) bool { return v != x.want && (!math.IsNaN(v) || !math.IsNaN(x.want)) }) {
+					t.Errorf("%s model: %s from %d s to %d s is %v, want %v", plane, x.expr, x.from, x.to, got, x.want)
+				}
+			}
+			return nil, err
+		}
+		if _, err := models.Simulate(t.Context(), spec, models.Options{Plane: plane, Workers: 1, Incidents: 1, Alerts: check}); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func bothModels() []string { return []string{"batch", "flow"} }
+
+const (
+	ordersTopic = `cluster: {brokers: 3, controllers: 3}
+topics: [{name: orders, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}]
+`
+	ordersClients = `producers: [{name: checkout, topic: orders, rate: 50/s, record_size: 1 KiB}]
+consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 5 ms}}]
+`
+	exporterUp     = `up{job="kafka-exporter"}`
+	exporterSeries = `count({job="kafka-exporter", __name__!="up"}) > bool 0`
+)
+
+// The first scrape after the fault at 30 s is between 30 s and 45 s. It and the next scrape time out.
+// The third one succeeds, because the request has timed out after 30 s and the broker is fenced.
+func TestExporterHangsOnAnUnresponsiveBroker(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	for _, kind := range []string{"broker_pause", "machine_loss"} {
+		checkSeries(t, bothModels(), "duration: 2 min\n"+ordersTopic+ordersClients+"faults: [{at: 30 s, kind: "+kind+", target: broker 2, duration: 80 s}]",
+			expectation{exporterUp, 0, 30, 1},
+			expectation{exporterUp, 31, 60, 0},
+			expectation{exporterUp, 61, 120, 1},
+			expectation{exporterSeries, 31, 60, math.NaN()},
+			expectation{`sum(kafka_topic_partition_under_replicated_partition{topic="orders"})`, 61, 110, 3},
+			expectation{"kminion_exporter_up", 0, 30, 1},
+			expectation{"kminion_exporter_up", 31, 110, 0},
+		)
+	}
+}
+
+// The exporter is a client. A broker that only clients cannot reach is never fenced, so the hang lasts.
+func TestExporterAndNetworkPartitions(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	cut := func(others string) string {
+		return "duration: 150 s\n" + ordersTopic + ordersClients + "faults: [{at: 30 s, kind: partition, duration: 90 s, between: [[broker 2], [" + others + "]]}]"
+	}
+	const servers = "broker 1, broker 3, controller 101, controller 102, controller 103"
+	checkSeries(t, []string{"batch"}, cut("clients"), expectation{exporterUp, 31, 110, 0}, expectation{exporterUp, 121, 150, 1}, expectation{"kminion_exporter_up", 31, 120, 0})
+	checkSeries(t, []string{"batch"}, cut("clients, "+servers), expectation{exporterUp, 31, 60, 0}, expectation{exporterUp, 61, 150, 1})
+	checkSeries(t, []string{"batch"}, cut(servers), expectation{exporterUp, 0, 150, 1})
+}
+
+// A crashed broker refuses connections, so the exporter does not hang. The broker is fenced 9 s after
+// its last heartbeat, and leaves the ISRs of 3 partitions of orders and 50 of __consumer_offsets.
+func TestSeriesOfABrokerCrash(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const brokers, exporter = "sum(kafka_server_replicamanager_underreplicatedpartitions)", "sum(kafka_topic_partition_under_replicated_partition)"
+	checkSeries(t, bothModels(), "duration: 150 s\nscrape: {interval: 2 s}\n"+ordersTopic+ordersClients+"faults: [{at: 30 s, kind: broker_crash, target: broker 2, duration: 50 s}]",
+		expectation{exporterUp, 0, 150, 1},
+		expectation{"sum(kafka_server_replicamanager_partitioncount)", 0, 30, 3 * 53},
+		expectation{`kafka_topic_partitions{topic="__consumer_offsets"}`, 0, 150, 50},
+		expectation{brokers, 0, 30, 0},
+		expectation{brokers, 42, 80, 53},
+		expectation{brokers, 110, 150, 0},
+		expectation{"sum(kafka_server_replicamanager_leadercount)", 42, 80, 53},
+		expectation{exporter, 72, 80, 53},
+		// The exporter's view differs from the brokers' for a while, because its metadata is cached.
+		expectation{"max_over_time((" + brokers + " != bool " + exporter + ")[140s:2s])", 146, 150, 1},
+		expectation{"kminion_exporter_up", 31, 80, 0},
+		expectation{"kminion_exporter_up", 110, 150, 1},
+	)
+}
+
+// Each of three brokers receives about 200 MB at 1 MB/s, which takes longer than the run.
+func TestOnlyTheExporterCountsAReassignmentAsUnderReplication(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	checkSeries(t, bothModels(), `duration: 100 s
+cluster: {brokers: 4, controllers: 3}
+topics: [{name: orders, partitions: 12, replication_factor: 3, config: {min.insync.replicas: 2}}]
+producers: [{name: fill, topic: orders, rate: {shape: steps, steps: [{at: 0 s, rate: 20 MB/s}, {at: 40 s, rate: 0/s}]}, record_size: 200 KB, keys: {count: 10000, skew: 0}}]
+faults: [{at: 45 s, kind: reassign, topics: [orders], to: [2, 3, 4], throttle: 1 MB/s}]`,
+		expectation{"max(kafka_topic_partition_replicas)", 0, 45, 3},
+		expectation{"max(kafka_topic_partition_replicas)", 76, 100, 4},
+		expectation{"max(kafka_topic_partition_under_replicated_partition)", 76, 100, 1},
+		expectation{"sum(kafka_server_replicamanager_underreplicatedpartitions)", 0, 100, 0},
+		expectation{"max(kafka_cluster_partition_replicascount)", 0, 100, 3},
+	)
+}
+
+// Removing a broker moves its partitions of the internal topics too.
+func TestInternalTopicsLeaveARemovedBroker(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	checkSeries(t, bothModels(), `duration: 90 s
+cluster: {brokers: 4, controllers: 3}
+topics: [{name: orders, partitions: 3, replication_factor: 3}]
+faults: [{at: 20 s, kind: remove_broker, target: broker 4}]
+`+ordersClients,
+		expectation{"sum(kafka_server_replicamanager_underreplicatedpartitions)", 0, 90, 0},
+		expectation{`sum(kafka_server_replicamanager_partitioncount{pod!="main-kafka-4"})`, 60, 90, 3 * 53},
+		expectation{"kminion_exporter_up", 60, 90, 1},
+	)
+}
+
+func TestExportersDoNotSeeTheMembersOfAKIP848Group(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	checkSeries(t, bothModels(), "duration: 90 s\n"+ordersTopic+`producers: [{name: checkout, topic: orders, rate: 10/s, record_size: 1 KiB}]
+consumers: [{group: new, topics: [orders], members: 2, protocol: consumer, processing: {time: 5 ms}}, {group: old, topics: [orders], members: 2, processing: {time: 5 ms}}]`,
+		expectation{`kafka_consumergroup_members{consumergroup="new"}`, 0, 90, 0},
+		expectation{`kafka_consumergroup_members{consumergroup="old"}`, 0, 90, 2},
+		expectation{`kminion_kafka_consumer_group_members{group_id="new"}`, 0, 90, math.NaN()},
+		expectation{`count(kafka_consumergroup_lag{consumergroup="new"})`, 0, 90, 3},
+	)
+}
+
+// 70 s of overload lower the mean of eight days by 0.0001 at most. After a restart, they dominate it.
+func TestRequestHandlerIdleIsTheMeanSinceTheStart(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const scenario = `duration: 2 min
+cluster: {brokers: 3, config: {num.io.threads: 1}}
+topics: [{name: orders, partitions: 3, replication_factor: 3}]
+producers: [{name: apps, topic: orders, instances: 40, rate: 300/s, record_size: 1 KiB}]
+faults:
+  - {at: 50 s, kind: slow_cpu, target: broker 2, factor: 200, duration: 70 s}
+`
+	const busy = "min(kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent) < bool 0.9"
+	checkSeries(t, []string{"batch"}, scenario, expectation{busy, 0, 120, 0})
+	checkSeries(t, []string{"batch"}, scenario+"  - {at: 20 s, kind: broker_crash, target: broker 2, duration: 10 s}", expectation{busy, 100, 120, 1})
+}
+
+// With one replica left and min.insync.replicas=2, the high watermark stops. The leader still appends
+// the 50 records per second with acks=1, and rejects the 20 with acks=all.
+func TestMessagesInCountsAppends(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	const rate = `sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="orders"}[1m]))`
+	checkSeries(t, bothModels(), "duration: 170 s\n"+ordersTopic+`producers:
+  - {name: checkout, topic: orders, rate: 50/s, record_size: 1 KiB, arrivals: even, config: {acks: 1}}
+  - {name: safe, topic: orders, rate: 20/s, record_size: 1 KiB, arrivals: even}
+faults: [{at: 30 s, kind: broker_crash, target: broker 2, duration: 3 min}, {at: 30 s, kind: broker_crash, target: broker 3, duration: 3 min}]`,
+		expectation{"round(" + rate + ", 5)", 120, 170, 50},
+		expectation{"sum(delta(kafka_topic_partition_current_offset[1m]))", 120, 170, 0},
+	)
+}

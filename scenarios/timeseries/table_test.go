@@ -1,0 +1,200 @@
+package timeseries
+
+import (
+	"encoding/binary"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf16"
+)
+
+func saved(lines ...string) string { return strings.Join(lines, "\n") + "\n" }
+
+func unicodeText(text string) string {
+	out := []byte{0xff, 0xfe}
+	for _, unit := range utf16.Encode([]rune(text)) {
+		out = binary.LittleEndian.AppendUint16(out, unit)
+	}
+	return string(out)
+}
+
+// Each file says 1,200 records a second at 14:30, nothing known at 14:45, and 1,234.5 at
+// 15:00.
+func TestOneAfternoonAsPeopleSaveIt(t *testing.T) {
+	t.Parallel()
+	english := saved("Time,Rate", "14:30,1200", "14:45,", `15:00,"1,234.5"`)
+	german := saved("Zeit;Rate", "14:30;1.200,0", "14:45;", "15:00;1.234,5")
+	for name, source := range map[string]string{
+		"English":                       english,
+		"German":                        german,
+		"Swiss":                         saved("Zeit;Rate", "14:30;1’200.0", "14:45;", "15:00;1’234.5"),
+		"French, with narrow spaces":    saved("Heure;Débit", "14:30;1\u202f200,0", "14:45;", "15:00;1\u202f234,5"),
+		"French, in a page of Windows":  "Heure;D\xe9bit\r\n14:30;1\xa0200,0\r\n14:45;\r\n15:00;1\xa0234,5\r\n",
+		"a byte-order mark and CRLF":    "\uFEFF" + strings.ReplaceAll(english, "\n", "\r\n"),
+		"lines that end as on old Macs": strings.ReplaceAll(german, "\n", "\r"),
+		"Unicode text with tabs":        unicodeText(strings.ReplaceAll(german, ";", "\t")),
+		"a hint for spreadsheets":       "sep=;\n" + german,
+		"a title and empty rows":        saved("Traffic of a day;", ";", "") + german + ";\n;\n",
+		"comments, quotes, no headings": saved("# 31 March", `"14:30","1200"`, `"14:45",""`, `"15:00","1234.5"`),
+		"the times in another column":   saved(",rate,time", "0,1200,14:30", "1,,14:45", "2,1234.5,15:00"),
+		"a column of words":             saved("time;note;records/s", "14:30;calm;1200", "14:45;;", "15:00;a deploy;1234,5"),
+		"units below the headings":      saved("Time;Rate", ";k/s", "14:30;1,2", "14:45;", "15:00;1,2345"),
+		"headings in two rows":          saved("a day,values", "time,rate", "14:30,1200", "14:45,", "15:00,1234.5"),
+		"hours of a half day":           saved("time,rate", "2:30 PM,1200", "2:45 p.m.,NaN", "3:00 pm,1234.5"),
+		"RFC 3339":                      saved("time,rate", "2026-03-31T14:30:00+02:00,1200", "2026-03-31T14:45:00+02:00,null", "2026-03-31T15:00:00+02:00,1234.5"),
+		"a German date":                 saved("Zeit;Rate", "31.03.2026 14:30;1200", "31.03.2026 14:45;", "31.03.2026 15:00;1234,5"),
+		"an American date":              saved("time,rate", "3/4/26 2:30 PM,1200", "3/4/26 2:45 PM,", "3/4/26 3:00 PM,1234.5"),
+		"a date with a month's name":    saved("time,rate", "31-Mar-2026 14:30,1200", "31-Mar-2026 14:45,", "31-Mar-2026 15:00,1234.5"),
+		"days since 1900":               saved("time,rate", "46112.6041666667,1200", "46112.6145833333,", "46112.625,1234.5"),
+		"milliseconds since 1970":       saved("time,rate", "1774967400000,1200", "1774968300000,", "1774969200000,1234.5"),
+		"records a minute":              saved("time,records per minute", "14:30,72000", "14:45,", "15:00,74070"),
+		"thousands a second":            saved("time,k msgs/s", "14:30,1.2", "14:45,", "15:00,1.2345"),
+		"thousands a second, together":  saved("time,in (k/s),lag", "14:30,1.2,5", "14:45,,5", "15:00,1.2345,5"),
+		"an answer of Prometheus": `{"status":"success","data":{"resultType":"matrix","result":[
+			{"metric":{"instance":"b1"},"values":[[1774967400,"1000"],[1774969200,"1000"]]},
+			{"metric":{"instance":"b2"},"values":[[1774967400,"200"],[1774968300,"NaN"],[1774969200,"234.5"]]}]}}`,
+		"the series alone, from promtool": `[{"metric":{},"values":[[1774967400,"1200"],[1774969200,"1234.5"]]}]`,
+	} {
+		table, err := Read([]byte(source))
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+			continue
+		}
+		times := table.Times()
+		_, rates, err := table.Sum("")
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+			continue
+		}
+		var known []time.Duration
+		var values []float64
+		for i, rate := range rates {
+			if rate == rate { // else nobody knows it
+				known, values = append(known, times.At[i].Round(time.Millisecond)), append(values, rate)
+			}
+		}
+		if !times.Clock || times.OfDay != 14*time.Hour+30*time.Minute || !slices.Equal(known, []time.Duration{0, 30 * time.Minute}) || !slices.Equal(values, []float64{1200, 1234.5}) {
+			t.Errorf("%s: from %v on %v are %v", name, times.OfDay, known, values)
+		}
+	}
+}
+
+func TestTimesThatOnlyAllRowsTell(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name string
+		rows []string
+		want time.Duration // of the last row
+	}{
+		{"midnight in between", []string{"23:30,1", "23:45,1", "0:00,1", "0:15,1"}, 45 * time.Minute},
+		{"two midnights", []string{"18:00,1", "6:00,1", "18:00,1", "5:00,1"}, 35 * time.Hour},
+		{"more than a day has passed", []string{"0:00,1", "24:00,1", "25:30,1"}, 25*time.Hour + 30*time.Minute},
+		{"the first of two is the month", []string{"1/2/2026 23:00,1", "1/3/2026 0:00,1"}, time.Hour},
+		{"the first of two is the day", []string{"1/2/2026 23:00,1", "2/2/2026 0:00,1"}, time.Hour},
+		{"a thirteenth", []string{"1/12/2026,1", "1/13/2026,1"}, 24 * time.Hour},
+		{"a spreadsheet's days", []string{"46112,1", "46112.0104166667,1"}, 15 * time.Minute},
+		{"clocks that are set back", []string{"2026-10-25T02:45+02:00,1", "2026-10-25T02:00+01:00,1"}, 15 * time.Minute},
+	} {
+		table, err := Read([]byte(saved(c.rows...)))
+		if err != nil {
+			t.Errorf("%s: %v", c.name, err)
+			continue
+		}
+		if at := table.Times().At; at[len(at)-1] != c.want {
+			t.Errorf("%s: %v; want %v at last", c.name, at, c.want)
+		}
+	}
+}
+
+func TestWhatMayMeanTwoThingsIsRefused(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ source, want string }{
+		{"0:00;1.234\n0:15;1.250\n", `line 1: "1.234" may be 1.234 or 1234; write it without separators of thousands`},
+		{"0:00;1.5\n0:15;1,5\n", `line 2: "1,5" has another sign before its fraction`},
+		{"1/2/2026,1\n1/3/2026,1\n", `line 2: "1/3/2026" may be a day and a month`},
+		{"time,in,out\n0,1,2\n", `2 columns of values: "in", "out"`},
+		{"time,in/s,out/s\n0,1,2\n", `2 columns of values: "in/s", "out/s"`},
+		{"time,msg/m\n0,1\n", "has /m; write /min"},
+		{"time,rate\n0:00,1\nTotal,1\n", `line 3: the time "Total" is not a time`},
+		{"time,rate\n0:00,1\n0:75,1\n", `line 3: the time "0:75" is on no clock`},
+		{"time,rate\n2026-02-30 0:00,1\n", `line 2: the time "2026-02-30 0:00" is no date`},
+		{"time,rate\n0:30,1\n0:15,1\n", "line 3: the time 0:15 is not after the 0:30 of the row before it; sort the rows"},
+		{"time,rate\n0,\"1\n1,2\n", "a quotation mark is not closed"},
+		{"100\n200\n", "no column of numbers beside the times"},
+		{"Hour\n0\n1\n", "no column of numbers beside the times"},
+		{"Hour,rate\n#DIV/0!,1\n1,2\n", "line 2: a spreadsheet's error stands where a row begins"},
+		{`{"status":"error","errorType":"bad_data","error":"parse error"}`, "refused: parse error"},
+		{`{"status":"success","data":{"resultType":"vector","result":[]}}`, "save what /api/v1/query_range answers"},
+		{"{\n\"status\": success}", "line 2: no answer of Prometheus"},
+		{`[{"metric":{"__name__":"in_total"},"values":[[1774967400,"1"]]}]`, "one value of it tells no rate"},
+		{`[{"metric":{"topic":"a"},"values":[[1774967400,"1"]]},{"metric":{},"values":[[1774967400,"1"]]}]`, "the series {} lacks a label that others have"},
+		{`[{"metric":{},"values":[[1774967400,"fast"]]}]`, `at 2026-03-31 14:30:00 UTC: "fast" is not a number`},
+		{`[]`, "no rows"},
+	} {
+		table, err := Read([]byte(c.source))
+		if err == nil {
+			_, _, err = table.Sum("")
+		}
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%q: %v; want %q", c.source, err, c.want)
+		}
+	}
+}
+
+func TestColumnsAreChosenByTheirHeading(t *testing.T) {
+	t.Parallel()
+	series := `[{"metric":{"topic":"a","broker":"1"},"values":[[1774967400,"1"]]},{"metric":{"topic":"a","broker":"2"},"values":[[1774967400,"2"]]},{"metric":{"topic":"b","broker":"1"},"values":[[1774967400,"4"]]}]`
+	for _, c := range []struct {
+		source, choice string
+		want           float64
+	}{
+		{"time,in,out\n0,1,2\n", "Out", 2},
+		{",US,EU\n0,1,2\n", "eu", 2},
+		{"t,min,max\n0,1,2\n", "min", 1},
+		{",hour,rate\n7,0,2\n", "", 2},
+		{"records/s,hour\n2,0\n", "", 2},
+		{series, `topic="a"`, 3},
+		{series, `{broker="1", topic="b"}`, 4},
+		{series, "", 7},
+	} {
+		table, err := Read([]byte(c.source))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, got, err := table.Sum(c.choice); err != nil || got[0] != c.want {
+			t.Errorf("column %q of %s: %v, %v; want %v", c.choice, c.source, got, err, c.want)
+		}
+	}
+	table, err := Read([]byte("time,in,out\n0,1,2\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := table.Sum("lag"); err == nil || !strings.Contains(err.Error(), `no column is called "lag"; there are "in", "out"`) {
+		t.Errorf("a column that is not there: %v", err)
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	f.Add([]byte("time;in (k/s);lag\n14:30;1,2;5\n"))
+	f.Add([]byte("1/2/2026 2:30 PM,\"1,200\"\n"))
+	f.Add([]byte(`{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"a":"b"},"values":[[1774967400.5,"1"]]}]}}`))
+	f.Add([]byte("time,topic,messages/s\n14:00,a,1\n14:00,b,2K msg/s\n"))
+	f.Add([]byte("Datum;Stunde;Rate\n31.3.2026;1;1.200,5\n31.3.2026;2;\n"))
+	f.Fuzz(func(t *testing.T, source []byte) {
+		_, _ = ReadEvents(source)
+		table, err := Read(source)
+		if err != nil {
+			return
+		}
+		times := table.Times()
+		for i := 1; i < len(times.At); i++ {
+			if times.At[i] <= times.At[i-1] {
+				t.Fatalf("row %d is at %v, after %v", i, times.At[i], times.At[i-1])
+			}
+		}
+		if _, rates, err := table.Sum(""); err == nil && (len(rates) != len(times.At) || len(rates) == 0 || table.Place(0) == "") {
+			t.Fatalf("%d rates at %d times", len(rates), len(times.At))
+		}
+	})
+}
