@@ -128,8 +128,8 @@ func BenchmarkFeatures(b *testing.B) {
 func roomy(tb testing.TB, n int) *world {
 	tb.Helper()
 	w := warm(tb, steady, 20*time.Second)
-	w.records = append(make([]record, 0, len(w.records)+n), w.records...)
-	w.batches = append(make([]batchState, 0, len(w.batches)+n), w.batches...)
+	w.cluster.records = append(make([]record, 0, len(w.cluster.records)+n), w.cluster.records...)
+	w.cluster.batches = append(make([]batchState, 0, len(w.cluster.batches)+n), w.cluster.batches...)
 	return w
 }
 
@@ -160,10 +160,10 @@ func (h *hold) step() {
 func TestNoAllocationInSteadyState(t *testing.T) {
 	w := warm(t, steady, 30*time.Second)
 	const events = 200_000
-	w.records = append(make([]record, 0, len(w.records)+events), w.records...)
-	w.batches = append(make([]batchState, 0, len(w.batches)+events), w.batches...)
-	for i := range w.replicas {
-		l := &w.replicas[i].log
+	w.cluster.records = append(make([]record, 0, len(w.cluster.records)+events), w.cluster.records...)
+	w.cluster.batches = append(make([]batchState, 0, len(w.cluster.batches)+events), w.cluster.batches...)
+	for i := range w.cluster.replicas {
+		l := &w.cluster.replicas[i].log
 		l.entries = append(make([]entry, 0, len(l.entries)+events), l.entries...)
 	}
 	perRun := testing.AllocsPerRun(1, func() {

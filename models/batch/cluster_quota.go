@@ -40,31 +40,31 @@ const (
 
 // throttleProduce counts a request that is done at ready. Beyond the quota its connection is muted, and its answer
 // says for how long. It reports whether the client has one.
-func (w *cluster) throttleProduce(m *message, ready sim.Time) bool {
-	client := w.quotas.producers[w.plan.producers[w.producerOf(m.from)].producer]
+func (c *cluster) throttleProduce(m *message, ready sim.Time) bool {
+	client := c.quotas.producers[c.plan.producers[c.producerOf(m.from)].producer]
 	if client == nil {
 		return false
 	}
-	b, now := int(m.to), w.engine.Now()
-	m.throttle = client.Produced(now, b, m.bytes+produceFrame+producePartFrame*int64(len(m.parts)), w.machines.threadTime(b, m.bytes), scenarios.Acks(m.acks) != scenarios.AcksNone)
-	w.tellThrottle(now, client.Of(), m.throttle)
-	w.connections.all[m.conn].throttled = ready.Add(m.throttle)
+	b, now := int(m.to), c.engine.Now()
+	m.throttle = client.Produced(now, b, m.bytes+produceFrame+producePartFrame*int64(len(m.parts)), c.net.machines.threadTime(b, m.bytes), scenarios.Acks(m.acks) != scenarios.AcksNone)
+	c.tellThrottle(now, client.Of(), m.throttle)
+	c.net.connections.all[m.conn].throttled = ready.Add(m.throttle)
 	return true
 }
 
 // throttleFetch counts an answer with so many bytes of batches, and reports whether it is emptied as they are beyond the quota.
-func (w *cluster) throttleFetch(now sim.Time, client *quota.Client, m *message, bytes int64) bool {
+func (c *cluster) throttleFetch(now sim.Time, client *quota.Client, m *message, bytes int64) bool {
 	b := int(m.to)
 	for k := range m.parts {
 		if m.parts[k].high > m.parts[k].low {
 			bytes += fetchPartFrame
 		}
 	}
-	m.throttle = client.Fetched(now, b, fetchFrame+bytes, func(bytes int64) time.Duration { return w.machines.threadTime(b, bytes) })
+	m.throttle = client.Fetched(now, b, fetchFrame+bytes, func(bytes int64) time.Duration { return c.net.machines.threadTime(b, bytes) })
 	if m.throttle == 0 {
 		return false
 	}
-	w.tellThrottle(now, client.Of(), m.throttle)
+	c.tellThrottle(now, client.Of(), m.throttle)
 	m.entries = m.entries[:0]
 	for k := range m.parts {
 		p := &m.parts[k]

@@ -48,12 +48,12 @@ func visibleCopies(w *world) (copies map[recordID]int, most int) {
 	topic := &w.plan.topics[1]
 	for p := range topic.count {
 		for _, e := range w.finalLog(topic.first + kafka.PartitionID(p)).entries {
-			b := &w.batches[e.batch]
-			if b.aborted || w.transactions.has(b) {
+			b := &w.cluster.batches[e.batch]
+			if b.aborted || w.cluster.transactions.has(b) {
 				continue
 			}
-			for r := b.first; r >= 0; r = w.records[r].next {
-				original := w.originals.of[r].record
+			for r := b.first; r >= 0; r = w.cluster.records[r].next {
+				original := w.cluster.originals.of[r].record
 				copies[original]++
 				most = max(most, copies[original])
 			}
@@ -96,7 +96,7 @@ func TestReplacedCoordinatorAnswersHeldJoins(t *testing.T) {
 		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
 		consumers: "  - {group: g, topics: [events], members: 3, client: java, processing: {time: 1 ms}, config: {session.timeout.ms: 20000}}\n",
 	}
-	coordinator := warm(t, a.text(), time.Second).consumers.groups[0].coordinator
+	coordinator := warm(t, a.text(), time.Second).cluster.consumers.groups[0].coordinator
 	a.faults = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
 		fmt.Sprintf("  - {at: 10 s, kind: broker_pause, target: broker %d, duration: 15 s}\n", coordinator+1)
 	o := a.set(t).run(0)
@@ -110,10 +110,10 @@ func TestOvertakenCommitDoesNotUndoALaterOne(t *testing.T) {
 		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
 		consumers: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 1 ms}}\n",
 	}.text(), time.Second)
-	from := w.consumers.members[0].node
-	earlier := message{from: from, number: w.tickets + 1, parts: []part{{flat: 0, from: 10}, {flat: 1, from: 7}}}
-	w.keepCommitOrder(&message{from: from, number: w.tickets + 2, parts: []part{{flat: 0, from: 20}}})
-	w.keepCommitOrder(&earlier)
+	from := w.cluster.consumers.members[0].node
+	earlier := message{from: from, number: w.net.tickets + 1, parts: []part{{flat: 0, from: 10}, {flat: 1, from: 7}}}
+	w.servers.keepCommitOrder(&message{from: from, number: w.net.tickets + 2, parts: []part{{flat: 0, from: 20}}})
+	w.servers.keepCommitOrder(&earlier)
 	if a, b := earlier.parts[0].from, earlier.parts[1].from; a != 20 || b != 7 {
 		t.Errorf("the overtaken commit writes offsets %d and %d, want 20 and 7", a, b)
 	}

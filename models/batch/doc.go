@@ -1,32 +1,54 @@
-// Package batch simulates every request: each producer batch, produce request, follower
-// fetch, consumer fetch, poll, commit and heartbeat is an event of one cluster, whose control
-// plane is models/kafka and whose machines are models/host.
+// Package batch is the request-level model of a Kafka cluster. Every producer batch, produce
+// request, follower fetch, consumer fetch, poll, commit and heartbeat is an event. Kafka's rules
+// come from the state machines in models/kafka, and the hardware model from models/host.
 //
-// # Floors
+// New prepares a scenario, and a Runner runs its replications.
 //
-// A world is one replication. It runs in one goroutine, keeps its state in flat slices behind
-// integer ids, and is reused for the next replication. It is built in floors (floors.go): types
-// each of which embeds the one below, so that the compiler keeps a broker's log from a
-// consumer's poll. A file's name begins with its floor. From the top:
+// # Parts
 //
-//	world         from an event to its handler (world_rules.go), a replication from start to end, samples, the ledger
-//	audit         what must hold in every run
-//	breakage      faults, and autoscalers, which start and stop members
-//	membership    how members of a group come, look for their coordinator, commit by themselves, and go
-//	readers       how members fetch, process, and know where they are
-//	clients       producers; what all clients have: connections, metadata, requests to a coordinator
-//	coordinators  what brokers do for the groups that they coordinate
-//	lives         brokers: start, registration, heartbeats, metadata applied, stop
-//	quorum        controllers and the metadata log
-//	requests      what producers and followers ask of a broker
-//	logs          what a broker does with its replicas: append, high watermark, ISR, retention
-//	copies        followers' fetchers
-//	cluster       how things stand, in truth and as each broker knows them; what is counted
-//	network       processes, machines, messages on their way
-//	ground        the plan (plan.go: who is there, and their numbers), the clock, warnings, the recorder
+// A world is the state of one replication. It runs in a single goroutine, keeps its state in
+// flat slices indexed by integer IDs, and reuses their memory for the next replication. It
+// consists of these parts, which are declared in world.go and listed here with their receivers:
 //
-// What a floor has to tell those above goes through upstairs. The floors are one package
-// because they share one state.
+//	env       e    topology, event engine, recorder and warnings; embedded in all other parts
+//	network   n    processes, machines, and messages in transit
+//	cluster   c    metadata, replicas, records, client state and metrics
+//	servers   s    brokers and KRaft controllers
+//	clients   cl   producers and consumers
+//	injector  inj  faults, rolling restarts, reassignments and the operator
+//	world     w    owns the other parts, dispatches events, checks invariants, collects results
+//
+// Each part has pointers to the parts listed before it, so an expression such as
+// s.net.messages[id] shows which part it accesses. The few calls in the other direction go
+// through two interfaces, messageHandler and clientNotifier.
+//
+// # Files
+//
+// The prefix of a file name gives its subject:
+//
+//	runner       the entry point: runs a replication from start to end
+//	world        the parts, their setup, sampling, time series and the report of a replication
+//	state        IDs and the state of records, batches, replicas, brokers and producers
+//	event        event kinds, the handler of each kind (event_table.go), and message dispatch
+//	topology     the nodes, topics, partitions and clients of a scenario, and their numbering
+//	network      messages, connections, link faults, threads, CPU, page cache and GC
+//	cluster      metadata queries, quotas and metrics
+//	broker       lifecycle, logs, replication, produce and fetch, groups and transactions
+//	controller   the KRaft quorum and the metadata log
+//	client       connections and metadata of Java and franz-go clients
+//	producer     sending records, and transactions
+//	consumer     fetching, polling, processing, retries and group membership (consumer_group*.go)
+//	fault        fault injection
+//	autoscaler   scaling of consumer groups
+//	operator     the Kubernetes operator that restarts brokers
+//	invariants   conditions that must hold in every run; violation.go reports a failed one
+//	ledger       the final outcome of every record
+//	meter        optional measurements per partition and of records in flight
+//	recorder     the event log for --explain and --trace
+//	estimate     the expected events and memory of a run
+//
+// Comments cite franz-go by file and function, as in "consumer.go listOrEpoch". Those files are
+// in franz-go's pkg/kgo, even where this package has a file of the same name.
 //
 // # Time
 //
@@ -39,7 +61,7 @@
 // A request is an event at each thread that takes it (evReceive, evWork, evProcess,
 // evRespond), so that a processor is free until somebody needs it. A broker's own processors
 // serve in order, and say at once when something will be done. Where several processes share
-// them (network_turns.go), work that finds no idle processor waits, and evTurn gives the next
+// them (network_cpu_queue.go), work that finds no idle processor waits, and evTurn gives the next
 // free one to the process that has used least (host.Shares). Clients take part in that where the
 // profile has them beside the brokers. A starting process gets what all of them leave.
 //
@@ -49,10 +71,10 @@
 // # Counting
 //
 // Lag, members and bytes are sampled every 50 ms; all else is counted where it happens
-// (cluster_counts.go). A group that forwards what it reads has a producer for each member,
-// behind those of the scenario (plan_writers.go); a record and its copies have one end in the
-// ledger (world_copies.go). So does a group with a retry topic, which the plan adds to the
-// scenario's, for records whose processing fails (workers_failures.go).
+// (cluster_metrics.go). A group that forwards what it reads has a producer for each member,
+// behind those of the scenario (topology_writers.go); a record and its copies have one end in the
+// ledger (ledger_forwarded.go). So does a group with a retry topic, which the plan adds to the
+// scenario's, for records whose processing fails (consumer_retries.go).
 //
 // A run is never written down while it runs. For --explain and --trace one replication is run
 // again with a recorder, and its fingerprint compared with the first one's. Without a recorder

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
 // TestWhatTheLedgerCountsCanBeExplained: in random scenarios, each kind of loss and of

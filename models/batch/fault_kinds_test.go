@@ -44,7 +44,7 @@ func TestEachKindOfFaultDoesSomething(t *testing.T) {
 	without := seen(t, "")
 	for _, kind := range scenarios.Kinds() {
 		hits := kind.Traits().Hits
-		if hits == scenarios.Loads || kind.Moves() && !kind.Traits().Stops { // only days have the first; moving_test.go has the others, on more brokers
+		if hits == scenarios.Loads || kind.Moves() && !kind.Traits().Stops { // only days have the first; fault_reassign_test.go has the others, on more brokers
 			continue
 		}
 		t.Run(kind.String(), func(t *testing.T) {

@@ -22,17 +22,17 @@ func lossAt(w *world, e *sim.Event, p kafka.PartitionID, lead, next nodeID, mach
 		return m.sentAt < e.At // the kernel has it
 	}
 	safe := map[batchID]bool{}
-	for _, held := range w.replicas[w.replicaOn(p, int(next))].log.entries {
+	for _, held := range w.cluster.replicas[w.cluster.replicaOn(p, int(next))].log.entries {
 		safe[held.batch] = true
 	}
 	acked := map[batchID]bool{}
-	for id := range w.batches {
-		if b := &w.batches[id]; b.fate == fateAcked && b.partition == p {
+	for id := range w.cluster.batches {
+		if b := &w.cluster.batches[id]; b.fate == fateAcked && b.partition == p {
 			acked[batchID(id)] = true
 		}
 	}
-	for i := range w.messages {
-		m := &w.messages[i]
+	for i := range w.net.messages {
+		m := &w.net.messages[i]
 		if m.from != lead || !sent(m) {
 			continue
 		}
@@ -56,7 +56,7 @@ func lossAt(w *world, e *sim.Event, p kafka.PartitionID, lead, next nodeID, mach
 	lost := int64(0)
 	for id := range acked { // order: a sum
 		if !safe[id] {
-			lost += int64(w.batches[id].count)
+			lost += int64(w.cluster.batches[id].count)
 		}
 	}
 	return lost

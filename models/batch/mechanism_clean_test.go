@@ -106,7 +106,7 @@ func TestLogsWaitForAController(t *testing.T) {
 		}.set(t)
 		ready := sim.Time(0)
 		s.watch(0, func(w *world, e *sim.Event) {
-			if ready == 0 && e.At > at(15*time.Second) && w.brokers[1].ready {
+			if ready == 0 && e.At > at(15*time.Second) && w.net.brokers[1].ready {
 				ready = e.At
 			}
 		})

@@ -94,7 +94,7 @@ func TestCutFromReaders(t *testing.T) {
 			read := kafka.Offset(0)
 			back := time.Duration(0)
 			o := s.watch(i, func(w *world, e *sim.Event) {
-				if done := w.consumers.groups[0].processed[0]; e.At < at(37*time.Second) {
+				if done := w.cluster.consumers.groups[0].processed[0]; e.At < at(37*time.Second) {
 					read = done
 				} else if back == 0 && done > read {
 					back = since(e.At) - 38*time.Second

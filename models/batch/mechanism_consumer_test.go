@@ -40,7 +40,7 @@ func TestOnlyWhatMovesStandsStill(t *testing.T) {
 		for i := range effort.Choose(1, 4, 10) {
 			stood := map[flatID]bool{}
 			o := s.watch(i, func(w *world, e *sim.Event) {
-				for flat, since := range w.consumers.groups[0].stoppedAt {
+				for flat, since := range w.cluster.consumers.groups[0].stoppedAt {
 					if since != sim.Never && since > at(time.Second) {
 						stood[flatID(flat)] = true
 					}
@@ -73,9 +73,9 @@ func TestCoordinatorDiesUnderConsumerProtocol(t *testing.T) {
 		for i := range few(10) {
 			dead := false
 			o := s.watch(i, func(w *world, e *sim.Event) {
-				if coordinator := w.consumers.groups[0].coordinator; !dead && e.At > at(5*time.Second) && coordinator >= 0 {
+				if coordinator := w.cluster.consumers.groups[0].coordinator; !dead && e.At > at(5*time.Second) && coordinator >= 0 {
 					dead = true
-					w.hit(e.At, &scenarios.Fault{Kind: scenarios.BrokerCrash}, coordinator)
+					w.injector.hit(e.At, &scenarios.Fault{Kind: scenarios.BrokerCrash}, coordinator)
 				}
 			})
 			if n := o.value("rebalances"); n != 0 {
@@ -99,7 +99,7 @@ func TestAGroupMigrates(t *testing.T) {
 		for i := range few(10) {
 			led, ledAtEnd := false, false
 			o := s.watch(i, func(w *world, _ *sim.Event) {
-				ledAtEnd = w.consumers.groups[0].machine.Leader() != groups.NoMember()
+				ledAtEnd = w.cluster.consumers.groups[0].machine.Leader() != groups.NoMember()
 				led = led || ledAtEnd
 			})
 			if !led || ledAtEnd {

@@ -16,7 +16,7 @@ const combined = `kafka: "4.3", brokers: 3, controllers: 0, hardware: container`
 func (s *stage) controls(n int) nodeID {
 	w := &s.runner.world
 	w.reset(s.runner.plane.shared, n)
-	return w.control.active
+	return w.cluster.control.active
 }
 
 // away plays an act whose fault at 3 s takes the active controller, and returns how
@@ -27,8 +27,8 @@ func away(s *stage, n int) (outcome, [2]float64) {
 		if e.Kind != evArrive || e.At < at(3*time.Second) {
 			return
 		}
-		m := &w.messages[e.Arg]
-		if m.kind != msgControl || m.sub != controlHeartbeat || m.to != w.control.active || m.from < 1 || m.from > 2 {
+		m := &w.net.messages[e.Arg]
+		if m.kind != msgControl || m.sub != controlHeartbeat || m.to != w.cluster.control.active || m.from < 1 || m.from > 2 {
 			return
 		}
 		if i := m.from - 1; back[i] == 0 {
@@ -153,7 +153,7 @@ func TestMinISRChangesWithTheMetadata(t *testing.T) {
 			"  - {at: 30 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}\n",
 	}.set(t)
 	s.watch(0, func(w *world, e *sim.Event) {
-		lead, state := replicaAt(w, 0, 1), &w.control.image[0]
+		lead, state := replicaAt(w, 0, 1), &w.cluster.control.image[0]
 		switch {
 		case e.At > at(15*time.Second) && e.At < at(40*time.Second):
 			if state.ISR.Len() != 1 || state.ELR.Len() != 1 || lead.leader.MinISR != 2 {
@@ -185,12 +185,12 @@ func TestFrozenLeaderHearsOfNoSetting(t *testing.T) {
 		frozen, lead := replicaAt(w, 0, 1), replicaAt(w, 0, 2)
 		switch {
 		case e.At < at(30*time.Second+committed+applied):
-		case w.control.minISR[0] != 1 || lead.role != roleLeader || lead.leader.MinISR != 1:
-			t.Fatalf("%s: min ISR %d is committed, broker 2 (role %d) goes by %d; want 1, 1", since(e.At), w.control.minISR[0], lead.role, lead.leader.MinISR)
+		case w.cluster.control.minISR[0] != 1 || lead.role != roleLeader || lead.leader.MinISR != 1:
+			t.Fatalf("%s: min ISR %d is committed, broker 2 (role %d) goes by %d; want 1, 1", since(e.At), w.cluster.control.minISR[0], lead.role, lead.leader.MinISR)
 		case e.At < at(40*time.Second) && (frozen.role != roleLeader || frozen.leader.MinISR != 3):
 			t.Fatalf("%s: broker 1 is frozen, has role %d and goes by a min ISR of %d; want the leader's and 3", since(e.At), frozen.role, frozen.leader.MinISR)
-		case e.At > at(41*time.Second) && e.At < at(45*time.Second) && (frozen.role != roleFollower || w.minISR[0] != 1):
-			t.Fatalf("%s: broker 1 goes on, has role %d and knows a min ISR of %d; want a follower's and 1", since(e.At), frozen.role, w.minISR[0])
+		case e.At > at(41*time.Second) && e.At < at(45*time.Second) && (frozen.role != roleFollower || w.cluster.minISR[0] != 1):
+			t.Fatalf("%s: broker 1 goes on, has role %d and knows a min ISR of %d; want a follower's and 1", since(e.At), frozen.role, w.cluster.minISR[0])
 		}
 	})
 }
@@ -217,7 +217,7 @@ func TestControllerVotesOnceStarted(t *testing.T) {
 		for i := range few(10) {
 			active := sim.Time(0)
 			s.watch(i, func(w *world, e *sim.Event) {
-				if active == 0 && e.At > at(12*time.Second) && w.control.active >= 0 {
+				if active == 0 && e.At > at(12*time.Second) && w.cluster.control.active >= 0 {
 					active = e.At
 				}
 			})
@@ -246,7 +246,7 @@ func TestAnyControllerMayBeActive(t *testing.T) {
 		for i := range n {
 			first[int32(s.controls(i))]++
 			s.watch(i, func(w *world, e *sim.Event) {
-				if e.Kind == evFault && w.control.active < 0 {
+				if e.Kind == evFault && w.cluster.control.active < 0 {
 					without++
 				}
 			})

@@ -121,7 +121,7 @@ func TestHeartbeatsReturnInTheirTurn(t *testing.T) {
 	for i := range few(20) {
 		back := time.Duration(0)
 		s.watch(i, func(w *world, e *sim.Event) {
-			if back == 0 && e.At > at(healed) && !w.control.peers[0].fenced {
+			if back == 0 && e.At > at(healed) && !w.cluster.control.peers[0].fenced {
 				back = since(e.At) - healed
 			}
 		})
@@ -195,7 +195,7 @@ func TestISRShrinksByTheLagRule(t *testing.T) {
 	for i := range 60 {
 		shrunk := time.Duration(0)
 		o := s.watch(i, func(w *world, e *sim.Event) {
-			if shrunk == 0 && e.At > at(3*time.Second) && w.control.image[0].ISR.Len() == 2 {
+			if shrunk == 0 && e.At > at(3*time.Second) && w.cluster.control.image[0].ISR.Len() == 2 {
 				shrunk = since(e.At) - 3*time.Second
 			}
 		})

@@ -11,8 +11,8 @@ import (
 // TestWhomAReplicaServes: the epoch comes first, then who leads (Partition.getLocalLog).
 func TestWhomAReplicaServes(t *testing.T) {
 	w := warm(t, steady, 5*time.Second)
-	lead, _ := w.highWatermark(0)
-	leader := w.replicaOn(0, int(lead.broker))
+	lead, _ := w.cluster.highWatermark(0)
+	leader := w.cluster.replicaOn(0, int(lead.broker))
 	follower := replicaID(w.plan.partitions[0].replica) + (replicaID(lead.index)+1)%replicaID(len(lead.leader.Followers))
 	for _, c := range []struct {
 		name    string
@@ -27,7 +27,7 @@ func TestWhomAReplicaServes(t *testing.T) {
 		{"a follower in an older one", follower, lead.epoch - 1, fetchFencedEpoch},
 		{"no replica", -1, lead.epoch, fetchNotLeader},
 	} {
-		if got := w.refusal(c.replica, c.epoch); got != c.want {
+		if got := w.servers.refusal(c.replica, c.epoch); got != c.want {
 			t.Errorf("%s answers %d, want %d", c.name, got, c.want)
 		}
 	}
@@ -54,13 +54,13 @@ func TestReadersOfMovedPartitionsAreFenced(t *testing.T) {
 			s.observe(n, func(w *world, e *sim.Event) {
 				kind = 0
 				if e.Kind == evArrive || e.Kind == evProcess {
-					kind = w.messages[e.Arg].kind
+					kind = w.net.messages[e.Arg].kind
 				}
 				if m := arriving(w, e, msgConsumeReply); m != nil && e.At > at(5*time.Second) {
 					fenced += fencedParts(t, m)
 				}
 			}, func(w *world, e *sim.Event) {
-				if e.At > at(5*time.Second) && !told && w.consumers.members[0].leader[0] != 0 {
+				if e.At > at(5*time.Second) && !told && w.cluster.consumers.members[0].leader[0] != 0 {
 					told = true
 					if kind == teller {
 						first++
@@ -112,13 +112,13 @@ func TestSilentBrokerCostsKgoTenSecondsOrTwenty(t *testing.T) {
 			switch {
 			case asked == 0 && e.At > at(6*time.Second):
 				asked = e.At
-				k := &w.producer[0].kgo
+				k := &w.cluster.producer[0].kgo
 				k.left = append(k.left[:0], 0, 1) // the last one is asked first
 				k.peers[1] = peer{inc: notConnected}
 				if connected {
-					k.peers[1] = peer{inc: w.processes[1].inc, used: e.At}
+					k.peers[1] = peer{inc: w.net.processes[1].inc, used: e.At}
 				}
-				w.requestMetadata(e.At, nodeID(w.plan.producerAt), kafka.NoBroker)
+				w.clients.requestMetadata(e.At, nodeID(w.plan.producerAt), kafka.NoBroker)
 			case again == 0 && e.Kind == evMetadataRetry:
 				again = e.At
 			}

@@ -38,7 +38,7 @@ func TestBeatsInPhase(t *testing.T) {
 			if e.At < at(22*time.Second) {
 				return
 			}
-			g := &w.consumers.groups[0]
+			g := &w.cluster.consumers.groups[0]
 			for flat := range g.stoppedAt {
 				since := g.stoppedAt[flat]
 				if since == sim.Never || since < at(22*time.Second) {
@@ -83,12 +83,12 @@ func TestSessionEndsAfterTheLastActivity(t *testing.T) {
 			if e.Kind != evProcess || expired > 0 {
 				return
 			}
-			m := &w.messages[e.Arg]
+			m := &w.net.messages[e.Arg]
 			if (m.kind == msgGroup || m.kind == msgCommit) && w.memberOf(m.from) == 0 {
 				last, byCommit = e.At, m.kind == msgCommit
 			}
 		}, func(w *world, e *sim.Event) {
-			if expired == 0 && e.At > at(5*time.Second) && w.consumers.groups[0].machine.State() != groups.GroupStable {
+			if expired == 0 && e.At > at(5*time.Second) && w.cluster.consumers.groups[0].machine.State() != groups.GroupStable {
 				expired = e.At
 			}
 		})
@@ -125,7 +125,7 @@ func TestStuckConsumer(t *testing.T) {
 		}.set(t)
 		var left sim.Time
 		s.watch(0, func(w *world, e *sim.Event) {
-			if left == 0 && e.At > at(5*time.Second) && w.consumers.groups[0].machine.State() != groups.GroupStable {
+			if left == 0 && e.At > at(5*time.Second) && w.cluster.consumers.groups[0].machine.State() != groups.GroupStable {
 				left = e.At
 			}
 		})
@@ -160,16 +160,16 @@ func TestGenerationGivenOutTwice(t *testing.T) {
 		first, both := nodeID(-1), false // the coordinator that gives it out first; two members have had it
 		var given sim.Time
 		s.watch(i, func(w *world, e *sim.Event) {
-			g := &w.consumers.groups[0]
-			one, two := &w.consumers.members[0], &w.consumers.members[1]
+			g := &w.cluster.consumers.groups[0]
+			one, two := &w.cluster.consumers.members[0], &w.cluster.consumers.members[1]
 			switch state := g.machine.State(); {
 			case first < 0 && state == groups.GroupCompletingRebalance && g.machine.Generation() == 2:
 				first, given = g.coordinator, e.At
-			case first >= 0 && g.coordinator == first && !w.processes[first].paused && e.At > given.Add(100*time.Millisecond):
-				w.hit(e.At, &scenarios.Fault{Kind: scenarios.BrokerPause}, first)
+			case first >= 0 && g.coordinator == first && !w.net.processes[first].paused && e.At > given.Add(100*time.Millisecond):
+				w.injector.hit(e.At, &scenarios.Fault{Kind: scenarios.BrokerPause}, first)
 			case state == groups.GroupStable && two.down && first >= 0 && g.coordinator != first:
-				w.resumeBroker(e.At, first)
-				w.startMember(e.At, 1)
+				w.injector.resumeBroker(e.At, first)
+				w.clients.startMember(e.At, 1)
 			case state == groups.GroupStable && one.machine.Generation() == 2 && two.machine.Generation() == 2 && one.slot[0] >= 0 && two.slot[0] >= 0:
 				both = true
 				if g.machine.Has(one.machine.Key()) {
@@ -206,7 +206,7 @@ func TestFluidLag(t *testing.T) {
 		if e.Kind != evTick {
 			return
 		}
-		lag, _ := w.lagNow(e.At, 0)
+		lag, _ := w.cluster.lagNow(e.At, 0)
 		if peak = max(peak, lag); lag > 20 {
 			drained = since(e.At)
 		}
@@ -239,7 +239,7 @@ func TestCoordinatorThatHasASuccessor(t *testing.T) {
 		first, last, gap := int32(-1), at(0), time.Duration(0)
 		o := s.observe(i, func(w *world, e *sim.Event) {
 			if e.At < at(3*time.Second) {
-				first = int32(w.consumers.groups[0].coordinator)
+				first = int32(w.cluster.consumers.groups[0].coordinator)
 			}
 			if m := arriving(w, e, msgCommitReply); m != nil && groups.GroupError(m.code) == groups.NoGroupError {
 				gap, last = max(gap, e.At.Sub(last)), e.At
@@ -275,7 +275,7 @@ func TestCommitIsHeldFor5s(t *testing.T) {
 		var coordinator nodeID
 		s.observe(i, func(w *world, e *sim.Event) {
 			if e.At < at(3*time.Second) {
-				coordinator = w.consumers.groups[0].coordinator
+				coordinator = w.cluster.consumers.groups[0].coordinator
 			}
 			if m := arriving(w, e, msgCommitReply); m != nil && refused == 0 && groups.GroupError(m.code) == groups.CoordinatorNotAvailable {
 				refused = e.At

@@ -32,7 +32,7 @@ func TestHeldCommitHoldsUpMetadata(t *testing.T) {
 			if m := arriving(w, e, msgMetadata); m != nil && int(m.from) >= w.plan.memberAt {
 				asked[int32(m.from)] = e.At
 			}
-			if m := arriving(w, e, msgGroupReply); m != nil && w.consumers.calls[m.call].response.Error == groups.CoordinatorNotAvailable {
+			if m := arriving(w, e, msgGroupReply); m != nil && w.cluster.consumers.calls[m.call].response.Error == groups.CoordinatorNotAvailable {
 				refused++
 			}
 			m := arriving(w, e, msgMetadataReply)
@@ -44,8 +44,8 @@ func TestHeldCommitHoldsUpMetadata(t *testing.T) {
 				return
 			}
 			late++
-			for _, p := range w.flatViews(0, m.views) {
-				if w.control.peers[0].fenced && p.Leader == 1 {
+			for _, p := range w.clients.flatViews(0, m.views) {
+				if w.cluster.control.peers[0].fenced && p.Leader == 1 {
 					t.Errorf("replication %d: %.3f s after the crash an answer names the dead broker, which has been fenced", i, since(e.At).Seconds()-3)
 				}
 			}

@@ -126,7 +126,7 @@ func arriving(w *world, e *sim.Event, kind messageKind) *message {
 	if e.Kind != evArrive {
 		return nil
 	}
-	if m := &w.messages[e.Arg]; m.kind == kind && !w.lostOnTheWay(m) {
+	if m := &w.net.messages[e.Arg]; m.kind == kind && !w.net.lostOnTheWay(m) {
 		return m
 	}
 	return nil
@@ -175,16 +175,16 @@ func since(at sim.Time) time.Duration { return at.Sub(sim.Time(prologue)) }
 // leads is the broker (1..) that the controllers have registered as the leader of
 // a partition, or 0.
 func leads(w *world, p int) int {
-	s := &w.control.image[p]
+	s := &w.cluster.control.image[p]
 	if s.Leader == kafka.NoReplica {
 		return 0
 	}
-	return int(w.assigned[p][s.Leader])
+	return int(w.cluster.assigned[p][s.Leader])
 }
 
 // replicaAt is the replica of partition p on broker id.
 func replicaAt(w *world, p, id int) *replica {
-	return &w.replicas[w.replicaOn(kafka.PartitionID(p), id-1)]
+	return &w.cluster.replicas[w.cluster.replicaOn(kafka.PartitionID(p), id-1)]
 }
 
 // within fails unless low ≤ got ≤ high.

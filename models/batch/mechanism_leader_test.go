@@ -32,7 +32,7 @@ func TestLaggingFirstReplicaDecides(t *testing.T) {
 func stopped(s *stage, n int, fault time.Duration) (outcome, time.Duration) {
 	gone := time.Duration(0)
 	o := s.watch(n, func(w *world, e *sim.Event) {
-		if gone == 0 && e.At >= at(fault) && !w.processes[0].up {
+		if gone == 0 && e.At >= at(fault) && !w.net.processes[0].up {
 			gone = since(e.At) - fault
 		}
 	})

@@ -38,7 +38,7 @@ func clientsAt(t *testing.T, faults string, when time.Duration) (affected []stri
 	}
 	seen := false
 	(&stage{t, plane.NewRunner()}).watch(0, func(w *world, _ *sim.Event) {
-		if seen || w.engine.Now() < at(when) || w.links == nil {
+		if seen || w.engine.Now() < at(when) || w.net.links == nil {
 			return
 		}
 		seen = true
@@ -50,7 +50,7 @@ func clientsAt(t *testing.T, faults string, when time.Duration) (affected []stri
 				p := w.plan.producers[w.producerOf(node)]
 				name = fmt.Sprintf("%s/%d", w.plan.spec.Producers[p.producer].Name, p.instance+1)
 			}
-			if link := w.links[w.link(node, 0)]; link.cuts > 0 {
+			if link := w.net.links[w.net.link(node, 0)]; link.cuts > 0 {
 				affected = append(affected, name+"=cut")
 			} else if link.delay > 0 {
 				affected = append(affected, name+"="+link.delay.String())

@@ -155,7 +155,7 @@ func TestALogWithoutRecordsLosesItsOffsets(t *testing.T) {
 	}.set(t)
 	var before, after int64
 	s.watch(0, func(w *world, e *sim.Event) {
-		switch log := &w.replicas[0].log; {
+		switch log := &w.cluster.replicas[0].log; {
 		case e.At < at(15*time.Second):
 			before = int64(log.end)
 			if e.At > at(14*time.Second) && log.start < log.end {
@@ -194,7 +194,7 @@ func TestRackLossTakesControllersAlong(t *testing.T) {
 			elected = elected || leads(w, lost) != lost+1
 			away = 0
 			for _, v := range w.plan.voters {
-				if !w.processes[v].up {
+				if !w.net.processes[v].up {
 					away++
 				}
 			}
@@ -279,7 +279,7 @@ func TestCollectionsStopABroker(t *testing.T) {
 		}.set(t)
 		last := sim.Time(0)
 		o := s.watch(0, func(w *world, e *sim.Event) {
-			if h := &w.machines.heaps[0]; h.until != last && e.At > at(time.Second) && e.At < at(60*time.Second) {
+			if h := &w.net.machines.heaps[0]; h.until != last && e.At > at(time.Second) && e.At < at(60*time.Second) {
 				last = h.until
 				stood += h.until.Sub(h.from)
 			}
@@ -314,16 +314,16 @@ func TestNobodyWaitsBesideAnIdleProcessor(t *testing.T) {
 	waited := [2]time.Duration{} // by messages of brokers and of clients, in all
 	events := 0
 	s.watch(0, func(w *world, e *sim.Event) {
-		q := &w.machines.runqueues[0]
+		q := &w.net.machines.runqueues[0]
 		if len(q.nodes) > 0 {
 			events++
-			if free := w.machines.host.Free(e.At, 0); q.due < e.At || q.due > free {
+			if free := w.net.machines.host.Free(e.At, 0); q.due < e.At || q.due > free {
 				t.Fatalf("at %v somebody waits until %v for a processor that is free at %v", since(e.At), since(q.due), since(free))
 			}
 		}
 		for node, waiting := range q.waiting {
 			kind := 0
-			if w.client(nodeID(node)) {
+			if w.net.client(nodeID(node)) {
 				kind = 1
 			}
 			waited[kind] += time.Duration(len(waiting)) * e.At.Sub(last)

@@ -21,8 +21,8 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 	}
 	split, largest := 0, int32(0)
 	w := &s.runner.world
-	for i := range w.batches {
-		switch b := &w.batches[i]; {
+	for i := range w.cluster.batches {
+		switch b := &w.cluster.batches[i]; {
 		case b.fate == fateCommit:
 		case b.count == 0:
 			split++
@@ -50,7 +50,7 @@ func TestOnlyTheRecordItselfIsTooLarge(t *testing.T) {
 	}.set(t)
 	o := s.watch(0, func(*world, *sim.Event) {})
 	lone := 0
-	for _, size := range s.runner.world.sizes {
+	for _, size := range s.runner.world.cluster.sizes {
 		const header = 61 // DefaultRecordBatch.RECORD_BATCH_OVERHEAD
 		if size+header > 5000 {
 			lone++

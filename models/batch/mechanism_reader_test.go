@@ -27,10 +27,10 @@ topics: [{name: events, partitions: 1, replication_factor: 1, config: {min.insyn
 producers: [{name: app, topic: events, rate: 1/s, record_size: 100 B}]
 consumers: [{group: g, topics: [events], members: 20, processing: {time: 0 s}, client: java, config: {metadata.max.age.ms: 1, retry.backoff.ms: 0}}]
 `, 5*time.Second)
-	before := w.brokers[0].bytesOut
+	before := w.net.brokers[0].bytesOut
 	for w.engine.Now() < at(6*time.Second) && w.step() {
 	}
-	if answers := float64(w.brokers[0].bytesOut-before) / 90; answers < 20*333 || answers > 20*1000 {
+	if answers := float64(w.net.brokers[0].bytesOut-before) / 90; answers < 20*333 || answers > 20*1000 {
 		t.Errorf("the broker sends as many bytes as %.0f answers have", answers)
 	}
 }
@@ -102,10 +102,10 @@ func TestMovedPartitionWaitsOutAFetchOfTheNewSession(t *testing.T) {
 		o := s.watch(n, func(w *world, _ *sim.Event) {
 			before := paused
 			paused = false
-			for k := range w.consumers.members[0].owned {
-				paused = paused || w.consumers.members[0].owned[k].validation == validationPaused
+			for k := range w.cluster.consumers.members[0].owned {
+				paused = paused || w.cluster.consumers.members[0].owned[k].validation == validationPaused
 			}
-			if paused && !before && w.consumers.members[0].leader[0] == 0 {
+			if paused && !before && w.cluster.consumers.members[0].leader[0] == 0 {
 				refused++
 			}
 		})
@@ -124,7 +124,7 @@ func TestPositionIsValidatedBeforeTheNewLeaderIsFetchedFrom(t *testing.T) {
 		var since sim.Time
 		asked := false
 		s.watch(n, func(w *world, e *sim.Event) {
-			owned := w.consumers.members[0].owned
+			owned := w.cluster.consumers.members[0].owned
 			for k := range owned {
 				o := &owned[k]
 				if o.validation != validated && o.asked >= 0 {
@@ -192,9 +192,9 @@ func TestPatienceWithAFetch(t *testing.T) {
 		}.set(t)
 		waited, under := time.Duration(0), false
 		s.observe(0, func(w *world, _ *sim.Event) {
-			under = w.consumers.members[0].sources[0].inFlight
+			under = w.cluster.consumers.members[0].sources[0].inFlight
 		}, func(w *world, e *sim.Event) {
-			if r := &w.consumers.members[0].sources[0]; e.Kind == evRequestTimeout && under && !r.inFlight {
+			if r := &w.cluster.consumers.members[0].sources[0]; e.Kind == evRequestTimeout && under && !r.inFlight {
 				waited = e.At.Sub(r.sentAt)
 			}
 		})
@@ -215,18 +215,18 @@ func TestOvertakenReaderResumesAtTheStart(t *testing.T) {
 		}.set(t)
 		looked := false
 		s.watch(0, func(w *world, e *sim.Event) {
-			m := &w.consumers.members[0]
+			m := &w.cluster.consumers.members[0]
 			if looked || e.At < at(3*time.Second) || len(m.owned) == 0 || m.owned[0].taken <= 0 {
 				return
 			}
 			looked = true
 			o := m.owned[0]
-			w.overtaken(e.At, 0, &o, &part{from: o.taken, hw: o.taken + 100, to: o.taken + 200})
+			w.clients.overtaken(e.At, 0, &o, &part{from: o.taken, hw: o.taken + 100, to: o.taken + 200})
 			if o.fetch != want {
 				t.Errorf("%s goes on at %d, want %d", client, o.fetch, want)
 			}
 			fresh := ownedPartition{takenEpoch: replication.NoEpoch}
-			w.overtaken(e.At, 0, &fresh, &part{from: 0, hw: 100, to: 200})
+			w.clients.overtaken(e.At, 0, &fresh, &part{from: 0, hw: 100, to: 200})
 			if fresh.fetch != positionLatest {
 				t.Errorf("%s, which has consumed nothing, goes on at %d, want the end", client, fresh.fetch)
 			}
@@ -247,15 +247,15 @@ func TestOnePartitionsErrorPausesNoBroker(t *testing.T) {
 		s := a.set(t)
 		done := false
 		s.watch(0, func(w *world, e *sim.Event) {
-			m := &w.consumers.members[0]
+			m := &w.cluster.consumers.members[0]
 			if done || e.At < at(4*time.Second) || len(m.owned) < 2 || !m.sources[0].inFlight || !m.polling {
 				return
 			}
 			done = true
 			// An answer to the fetch under way: nothing new here, no leader there.
 			s := &m.sources[0]
-			id := w.newMessage(msgConsumeReply, 0, m.node)
-			msg := &w.messages[id]
+			id := w.net.newMessage(msgConsumeReply, 0, m.node)
+			msg := &w.net.messages[id]
 			msg.number = s.session
 			for k := range m.owned {
 				o := &m.owned[k]
@@ -266,8 +266,8 @@ func TestOnePartitionsErrorPausesNoBroker(t *testing.T) {
 				}
 				msg.parts = append(msg.parts, p)
 			}
-			w.onConsumeReply(e.At, id)
-			if m := &w.consumers.members[0]; !m.sources[0].inFlight {
+			w.clients.onConsumeReply(e.At, id)
+			if m := &w.cluster.consumers.members[0]; !m.sources[0].inFlight {
 				t.Errorf("%s does not ask a broker again that had an error for one of two partitions", client)
 			}
 		})
@@ -289,7 +289,7 @@ func TestNoFetchWhileABrokersDataIsBuffered(t *testing.T) {
 	}
 	waited, asking := 0, false
 	a.set(t).watch(0, func(w *world, _ *sim.Event) {
-		m := &w.consumers.members[0]
+		m := &w.cluster.consumers.members[0]
 		if began := m.sources[0].inFlight && !asking; began && len(m.owned) == 2 {
 			if m.owned[0].buffered > 0 || m.owned[1].buffered > 0 {
 				t.Fatal("a fetch is sent to a broker of which data is buffered")

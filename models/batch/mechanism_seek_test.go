@@ -33,14 +33,14 @@ func TestLookUpsThatMeetDeadBrokersCostThePartitions(t *testing.T) {
 			died := false
 			var gone, back sim.Time // when the member has no partition, and has it again
 			o := s.observe(i, func(w *world, e *sim.Event) {
-				if e.Kind == evFault && w.consumers.groups[0].coordinator > 0 {
+				if e.Kind == evFault && w.cluster.consumers.groups[0].coordinator > 0 {
 					died = true
 				}
 			}, func(w *world, e *sim.Event) {
 				if e.At < at(5*time.Second) {
 					return
 				}
-				switch owns := len(w.consumers.members[0].owned) > 0; {
+				switch owns := len(w.cluster.consumers.members[0].owned) > 0; {
 				case !owns && gone == 0:
 					gone = e.At
 				case owns && gone > 0 && back == 0:
@@ -87,7 +87,7 @@ func TestLookAround(t *testing.T) {
 			return
 		}
 		done = true
-		m := &w.consumers.members[0]
+		m := &w.cluster.consumers.members[0]
 		for _, c := range []struct {
 			name       string
 			order      []nodeID // the last one is asked first
@@ -104,9 +104,9 @@ func TestLookAround(t *testing.T) {
 				m.kgo.peers[b].inc = notConnected
 			}
 			if c.unheard {
-				m.kgo.peers[1].inc, m.kgo.peers[1].used = w.processes[1].inc, e.At
+				m.kgo.peers[1].inc, m.kgo.peers[1].used = w.net.processes[1].inc, e.At
 			}
-			found, late, over := w.lookAround(e.At, 0)
+			found, late, over := w.clients.lookAround(e.At, 0)
 			if late != c.late || over != c.over || (found >= 0) == (c.over || c.unheard) {
 				t.Errorf("%s: coordinator %d, late %v, over %v", c.name, found, late, over)
 			}

@@ -46,10 +46,10 @@ func TestStopRebalancesAtOnce(t *testing.T) {
 		for i := range few(3) {
 			var gone, left sim.Time
 			o := s.watch(i, func(w *world, e *sim.Event) {
-				if gone == 0 && e.At > at(5*time.Second) && w.consumers.groups[0].machine.State() != groups.GroupStable {
+				if gone == 0 && e.At > at(5*time.Second) && w.cluster.consumers.groups[0].machine.State() != groups.GroupStable {
 					gone = e.At
 				}
-				if left == 0 && e.At > at(5*time.Second) && w.consumers.members[0].down {
+				if left == 0 && e.At > at(5*time.Second) && w.cluster.consumers.members[0].down {
 					left = e.At
 				}
 			})
@@ -101,7 +101,7 @@ func TestStopInTheMiddle(t *testing.T) {
 	for i := range few(5) {
 		ended, began := sim.Time(0), sim.Time(0)
 		o := s.watch(i, func(w *world, e *sim.Event) {
-			m := &w.consumers.members[0]
+			m := &w.cluster.consumers.members[0]
 			switch {
 			case e.At < at(8*time.Second):
 			case ended == 0 && m.down:
@@ -153,7 +153,7 @@ func TestGenerationIsStoredAtOnce(t *testing.T) {
 	for i := range few(5) {
 		var complete, stable sim.Time
 		s.watch(i, func(w *world, e *sim.Event) {
-			switch w.consumers.groups[0].machine.State() { //nolint:exhaustive // the others come before
+			switch w.cluster.consumers.groups[0].machine.State() { //nolint:exhaustive // the others come before
 			case groups.GroupCompletingRebalance:
 				complete = e.At
 			case groups.GroupStable:
@@ -177,7 +177,7 @@ func TestStopWithoutController(t *testing.T) {
 	}.set(t)
 	exited := sim.Time(0)
 	s.watch(0, func(w *world, e *sim.Event) {
-		if exited == 0 && !w.processes[0].up {
+		if exited == 0 && !w.net.processes[0].up {
 			exited = e.At
 		}
 	})
@@ -202,7 +202,7 @@ func TestBrokerGivesUpToRegister(t *testing.T) {
 		}.set(t)
 		exited := sim.Time(0)
 		s.watch(0, func(w *world, e *sim.Event) {
-			if exited == 0 && e.At > at(11*time.Second) && !w.processes[0].up {
+			if exited == 0 && e.At > at(11*time.Second) && !w.net.processes[0].up {
 				exited = e.At
 			}
 		})
@@ -210,10 +210,10 @@ func TestBrokerGivesUpToRegister(t *testing.T) {
 		// Broker 2 waits for the controller and then for the session that this one gives to
 		// whom it finds unfenced: 14 s from its first request.
 		within(t, "seconds until broker 1 exits", (since(exited) - 10*time.Second).Seconds(), limit, limit+0.1)
-		if w.processes[0].up || len(w.warnings) != 1 {
-			t.Errorf("broker 1 is up: %v; warnings: %q", w.processes[0].up, w.warnings)
+		if w.net.processes[0].up || len(w.warnings) != 1 {
+			t.Errorf("broker 1 is up: %v; warnings: %q", w.net.processes[0].up, w.warnings)
 		}
-		if w.brokers[1].life != lifeRunning {
+		if w.net.brokers[1].life != lifeRunning {
 			t.Error("broker 2 was back 3 s before the controller, and does not serve")
 		}
 	}
@@ -224,8 +224,8 @@ func TestBrokerGivesUpToRegister(t *testing.T) {
 			"  - {at: 3 s, kind: broker_crash, target: broker 3, duration: 80 s}\n",
 	}.set(t)
 	s.watch(0, func(w *world, e *sim.Event) {
-		if e.At > at(4*time.Second) && w.control.active >= 0 {
-			t.Fatalf("%s: node %d is the active controller", since(e.At), w.control.active+1)
+		if e.At > at(4*time.Second) && w.cluster.control.active >= 0 {
+			t.Fatalf("%s: node %d is the active controller", since(e.At), w.cluster.control.active+1)
 		}
 	})
 }
@@ -243,7 +243,7 @@ func TestRestartTakesItsStartup(t *testing.T) {
 		}.set(t)
 		var back sim.Time
 		s.watch(0, func(w *world, e *sim.Event) {
-			if back == 0 && e.At > at(7*time.Second) && !w.consumers.members[0].down {
+			if back == 0 && e.At > at(7*time.Second) && !w.cluster.consumers.members[0].down {
 				back = e.At
 			}
 		})
@@ -276,8 +276,8 @@ func TestDeployOfMembers(t *testing.T) {
 		var was [3]bool
 		o := s.watch(0, func(w *world, e *sim.Event) {
 			down := 0
-			for i := range w.consumers.members {
-				if now := w.consumers.members[i].down; now != was[i] && e.At > at(5*time.Second) {
+			for i := range w.cluster.consumers.members {
+				if now := w.cluster.consumers.members[i].down; now != was[i] && e.At > at(5*time.Second) {
 					was[i], last = now, e.At
 					if now {
 						ends[i]++

@@ -24,7 +24,7 @@ func stuck(t *testing.T, a act) (longest [2]time.Duration, o outcome) {
 	at := [2]int64{}
 	o = s.watch(0, func(w *world, e *sim.Event) {
 		for g := range longest {
-			if n := int64(w.consumers.groups[g].processed[0]); n > at[g] {
+			if n := int64(w.cluster.consumers.groups[g].processed[0]); n > at[g] {
 				if at[g] > 0 {
 					longest[g] = max(longest[g], since(e.At)-last[g])
 				}
@@ -112,7 +112,7 @@ func TestCoordinatorsWriteAsLeadersDo(t *testing.T) {
 	w := warm(t, act{producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B}\n"}.text(), time.Second)
 	drawn := make([]float64, 3000)
 	for i := range drawn {
-		drawn[i] = float64(w.replication(replicaAt(w, 0, 1))) / 1e6
+		drawn[i] = float64(w.servers.replication(replicaAt(w, 0, 1))) / 1e6
 	}
 	want := mean("all") - mean("1")
 	within(t, "ms until a coordinator's record is committed", average(drawn), 0.7*want, 1.3*want)
@@ -168,7 +168,7 @@ func TestConsumersWhoseTransactionsTimeOut(t *testing.T) {
 			copies, _ := visibleCopies(&s.runner.world)
 			within(t, name+": committed copies", float64(len(copies)), 0, 0)
 			within(t, name+": "+end, o.value(end), o.value("records.generated"), o.value("records.generated"))
-			if s.runner.world.consumers.members[0].failed {
+			if s.runner.world.cluster.consumers.members[0].failed {
 				t.Errorf("%s: the consumer has stopped", name)
 			}
 		}

@@ -69,115 +69,115 @@ func newLatencyTable(law scenarios.Latency, share float64) *latencyTable {
 
 // class is the row of a node in the matrix of round-trip times: each server has its own, and
 // all clients share one.
-func (w *network) class(node nodeID) int { return min(int(node), w.plan.servers) }
+func (n *network) class(node nodeID) int { return min(int(node), n.plan.servers) }
 
 // send lets a process send a message from ready on.
-func (w *network) send(id msgID, ready sim.Time) {
-	m := &w.messages[id]
+func (n *network) send(id msgID, ready sim.Time) {
+	m := &n.messages[id]
 	switch {
-	case !w.client(m.from):
-		w.ship(id, ready)
-	case ready > w.engine.Now():
+	case !n.client(m.from):
+		n.ship(id, ready)
+	case ready > n.engine.Now():
 		m.sentAt, m.leftAt = sim.Never, sim.Never
-		w.engine.Schedule(ready, evLeave, m.from, int64(id))
+		n.engine.Schedule(ready, evLeave, m.from, int64(id))
 	default:
 		m.sentAt, m.leftAt = sim.Never, sim.Never
-		w.leave(ready, id)
+		n.leave(ready, id)
 	}
 }
 
 // leave is a client's work on a request that it sends.
-func (w *network) leave(now sim.Time, id msgID) {
-	m := &w.messages[id]
-	if w.waits(now, int(m.to), id, evLeave, m.from) {
+func (n *network) leave(now sim.Time, id msgID) {
+	m := &n.messages[id]
+	if n.waits(now, int(m.to), id, evLeave, m.from) {
 		return
 	}
 	m.turn = false
-	w.ship(id, w.machines.Client(int(m.to), m.from, now, w.clientCost(m.to, m.from)).Add(w.clientDelay(m.to, m.stream)))
+	n.ship(id, n.machines.Client(int(m.to), m.from, now, n.clientCost(m.to, m.from)).Add(n.clientDelay(m.to, m.stream)))
 }
 
 // ship puts a message on the network: it leaves the process at ready, the machine when
 // its NIC has sent it, and arrives half a round trip later.
-func (w *network) ship(id msgID, ready sim.Time) {
-	m := &w.messages[id]
+func (n *network) ship(id msgID, ready sim.Time) {
+	m := &n.messages[id]
 	m.sentAt, m.leftAt = ready, ready
-	w.stages.sent(m)
-	if int(m.from) < w.plan.brokers && !m.outOfBand() {
-		m.leftAt = w.machines.NetworkOut(int(m.from), ready, m.bytes)
-		w.brokers[m.from].bytesOut += m.bytes
+	n.stages.sent(m)
+	if int(m.from) < n.plan.brokers && !m.outOfBand() {
+		m.leftAt = n.machines.NetworkOut(int(m.from), ready, m.bytes)
+		n.brokers[m.from].bytesOut += m.bytes
 	}
-	arrive := m.leftAt.Add(w.latency(m))
-	if w.client(m.to) {
-		arrive = arrive.Add(w.clientDelay(m.from, m.stream))
+	arrive := m.leftAt.Add(n.latency(m))
+	if n.client(m.to) {
+		arrive = arrive.Add(n.clientDelay(m.from, m.stream))
 	}
 	if m.bytes > replicaWindow {
-		arrive = arrive.Add(w.windowWait(m, w.window(m)))
+		arrive = arrive.Add(n.windowWait(m, n.window(m)))
 	}
-	if w.linkFaults > 0 {
-		f := &w.links[w.link(m.from, m.to)]
+	if n.linkFaults > 0 {
+		f := &n.links[n.link(m.from, m.to)]
 		if f.cuts > 0 {
 			m.stuck = true
-			w.stuck = append(w.stuck, id)
+			n.stuck = append(n.stuck, id)
 			return
 		}
-		arrive = arrive.Add(w.linkDelay(f, m.stream))
+		arrive = arrive.Add(n.linkDelay(f, m.stream))
 	}
-	w.arriveAt(arrive, id)
+	n.arriveAt(arrive, id)
 }
 
 // arriveAt lets a message arrive, behind those that were sent on its connection before.
-func (w *network) arriveAt(at sim.Time, id msgID) {
-	m := &w.messages[id]
+func (n *network) arriveAt(at sim.Time, id msgID) {
+	m := &n.messages[id]
 	if m.conn >= 0 {
-		last := w.connections.arrival(m, w.client(m.to))
+		last := n.connections.arrival(m, n.client(m.to))
 		at = max(at, *last)
 		*last = at
 	}
-	w.engine.Schedule(at, evArrive, m.to, int64(id))
+	n.engine.Schedule(at, evArrive, m.to, int64(id))
 }
 
 // client says whether a node is a client. Clients talk to brokers only.
-func (w *network) client(node nodeID) bool { return int(node) >= w.plan.servers }
+func (n *network) client(node nodeID) bool { return int(node) >= n.plan.servers }
 
 // clientCost is the processor time that a request to broker b and its answer take a client.
-func (w *network) clientCost(b, client nodeID) time.Duration {
-	h := w.machines.host.Hardware(int(b))
-	if h.JavaClientCPU > 0 && w.library(client) == scenarios.Java {
+func (n *network) clientCost(b, client nodeID) time.Duration {
+	h := n.machines.host.Hardware(int(b))
+	if h.JavaClientCPU > 0 && n.library(client) == scenarios.Java {
 		return h.JavaClientCPU
 	}
 	return h.ClientCPU
 }
 
 // library is whose client a client node is.
-func (w *network) library(node nodeID) scenarios.Client {
-	if int(node) >= w.plan.memberAt {
-		return w.plan.spec.Groups[w.plan.members[w.memberOf(node)].group].Client
+func (n *network) library(node nodeID) scenarios.Client {
+	if int(node) >= n.plan.memberAt {
+		return n.plan.spec.Groups[n.plan.members[n.memberOf(node)].group].Client
 	}
-	return w.plan.spec.Producers[w.plan.producers[w.producerOf(node)].producer].Client
+	return n.plan.spec.Producers[n.plan.producers[n.producerOf(node)].producer].Client
 }
 
 // clientDelay draws how long a client that talks to broker b takes to send a request,
 // or to hand on its answer.
-func (w *network) clientDelay(b nodeID, stream int32) time.Duration {
-	return w.drawn(w.shared.clients[b], stream)
+func (n *network) clientDelay(b nodeID, stream int32) time.Duration {
+	return n.drawn(n.shared.clients[b], stream)
 }
 
 // latency draws the one-way delay of a message.
-func (w *network) latency(m *message) time.Duration {
-	return w.delayBetween(m.from, m.to, m.stream)
+func (n *network) latency(m *message) time.Duration {
+	return n.delayBetween(m.from, m.to, m.stream)
 }
 
 // delayBetween draws a one-way delay between two nodes: half the round trip of
 // their racks.
-func (w *network) delayBetween(from, to nodeID, stream int32) time.Duration {
-	return w.delayDrawn(from, to, w.netStreams[stream].Uint64())
+func (n *network) delayBetween(from, to nodeID, stream int32) time.Duration {
+	return n.delayDrawn(from, to, n.netStreams[stream].Uint64())
 }
 
 // delayDrawn is the delay that a random word stands for.
-func (w *network) delayDrawn(from, to nodeID, word uint64) time.Duration {
-	rtt := &w.shared.rtts[w.class(from)*(w.plan.servers+1)+w.class(to)]
+func (n *network) delayDrawn(from, to nodeID, word uint64) time.Duration {
+	rtt := &n.shared.rtts[n.class(from)*(n.plan.servers+1)+n.class(to)]
 	table := rtt.cross
-	if w.rack[from] == w.rack[to] {
+	if n.rack[from] == n.rack[to] {
 		table = rtt.same
 	}
 	return time.Duration(table[word>>(64-latencyBits)])
@@ -187,34 +187,34 @@ func (w *network) delayDrawn(from, to nodeID, word uint64) time.Duration {
 // receiver's socket buffer holds only window bytes: for each further one the
 // sender waits for a round trip, as far as sending the last one took less. A
 // broker is at one end at least.
-func (w *network) windowWait(m *message, window int64) time.Duration {
+func (n *network) windowWait(m *message, window int64) time.Duration {
 	rounds := (m.bytes - 1) / window
 	if rounds <= 0 {
 		return 0
 	}
 	b := m.to
-	if int(b) >= w.plan.brokers {
+	if int(b) >= n.plan.brokers {
 		b = m.from
 	}
-	rtt := 2 * w.latency(m)
-	if w.linkFaults > 0 {
-		rtt += 2 * w.links[w.link(m.from, m.to)].delay
+	rtt := 2 * n.latency(m)
+	if n.linkFaults > 0 {
+		rtt += 2 * n.links[n.link(m.from, m.to)].delay
 	}
-	wait := rtt - w.machines.host.Hardware(int(b)).NetworkBurst.TimeFor(unit.Bytes(window))
+	wait := rtt - n.machines.host.Hardware(int(b)).NetworkBurst.TimeFor(unit.Bytes(window))
 	return time.Duration(rounds) * max(0, wait)
 }
 
 // window is the size of the receiver's socket buffer where somebody reads it all
 // the time; a broker that does not, at a connection that it has muted, is
 // handle's to know.
-func (w *network) window(m *message) int64 {
+func (n *network) window(m *message) int64 {
 	if m.kind == msgFetchReply {
 		return replicaWindow
 	}
 	if m.kind != msgConsumeReply {
 		return math.MaxInt64
 	}
-	if w.library(m.to) == scenarios.FranzGo {
+	if n.library(m.to) == scenarios.FranzGo {
 		return brokerWindow
 	}
 	return consumerWindow
@@ -268,14 +268,14 @@ func (t *tcpTimer) afterHeal(sent, heal sim.Time) sim.Time {
 }
 
 // dataTimer is how a node's kernel repeats data that takes rtt to be acknowledged.
-func (w *network) dataTimer(node nodeID, rtt time.Duration) tcpTimer {
-	return tcpTimer{first: tcpRetransmit + rtt, repeats: tcpRepeats, phase: w.kernelPhase(node)}
+func (n *network) dataTimer(node nodeID, rtt time.Duration) tcpTimer {
+	return tcpTimer{first: tcpRetransmit + rtt, repeats: tcpRepeats, phase: n.kernelPhase(node)}
 }
 
 // synTimer is how it repeats its SYN, for a process that gives up each attempt to connect
 // after the same time.
-func (w *network) synTimer(node nodeID, attempt time.Duration) tcpTimer {
-	return tcpTimer{first: tcpSYNRetransmit, repeats: tcpSYNRepeats, phase: w.kernelPhase(node), attempt: attempt}
+func (n *network) synTimer(node nodeID, attempt time.Duration) tcpTimer {
+	return tcpTimer{first: tcpSYNRetransmit, repeats: tcpSYNRepeats, phase: n.kernelPhase(node), attempt: attempt}
 }
 
 // reconnects is when a server's process reaches a node that it has tried to connect to since
@@ -283,10 +283,10 @@ func (w *network) synTimer(node nodeID, attempt time.Duration) tcpTimer {
 // before (socket.connection.setup.timeout.ms and …max.ms, ±20 %; ClusterConnectionStates).
 // One that tries only in the first half of each turn notices at the end of such a half that
 // an attempt is over, and begins the next with the next turn; turn is 0 for who always tries.
-func (w *network) reconnects(stream int32, node nodeID, from, heal sim.Time, turn time.Duration) sim.Time {
-	timer := w.synTimer(node, 0)
+func (n *network) reconnects(stream int32, node nodeID, from, heal sim.Time, turn time.Duration) sim.Time {
+	timer := n.synTimer(node, 0)
 	for attempt := int32(0); ; attempt++ {
-		over := producer.BackOff(&w.netStreams[stream], scenarios.Java, connectSetup, connectSetupMax, attempt)
+		over := producer.BackOff(&n.netStreams[stream], scenarios.Java, connectSetup, connectSetupMax, attempt)
 		if turn > 0 {
 			over = (over + turn/2 + turn - 1).Truncate(turn) - turn/2
 		}
@@ -298,15 +298,15 @@ func (w *network) reconnects(stream int32, node nodeID, from, heal sim.Time, tur
 }
 
 // kernelPhase is where the edges of a kernel's clock lie.
-func (w *network) kernelPhase(node nodeID) time.Duration {
-	clock := rng.New(w.seed, nameOf("kernel", w.class(node)+1), "clock")
+func (n *network) kernelPhase(node nodeID) time.Duration {
+	clock := rng.New(n.seed, nameOf("kernel", n.class(node)+1), "clock")
 	return clock.UniformDuration(0, kernelTick*kernelLevel*kernelLevel*kernelLevel)
 }
 
 // lostOnTheWay says whether a message never left its sender: the process died
 // before it was handed to the kernel, or the machine before the NIC sent it.
-func (w *network) lostOnTheWay(m *message) bool {
-	p := &w.processes[m.from]
+func (n *network) lostOnTheWay(m *message) bool {
+	p := &n.processes[m.from]
 	if m.fromInc > p.diedInc {
 		return false
 	}
@@ -321,8 +321,8 @@ func (w *network) lostOnTheWay(m *message) bool {
 
 // held says whether a message was to leave a process that froze first; it then
 // leaves when the process goes on.
-func (w *network) held(m *message) bool {
-	p := &w.processes[m.from]
+func (n *network) held(m *message) bool {
+	p := &n.processes[m.from]
 	return p.paused && m.sentAt > p.pausedAt && m.fromInc == p.inc
 }
 
@@ -332,88 +332,88 @@ func (w *network) held(m *message) bool {
 func (m *message) outOfBand() bool { return m.kind == msgControl || m.kind == msgControlReply }
 
 // onArrive takes a message from the wire at its receiver's kernel.
-func (w *network) onArrive(now sim.Time, id msgID) {
-	m := &w.messages[id]
-	if w.lostOnTheWay(m) {
-		w.up.dropped(now, id)
+func (n *network) onArrive(now sim.Time, id msgID) {
+	m := &n.messages[id]
+	if n.lostOnTheWay(m) {
+		n.handler.dropped(now, id)
 		return
 	}
-	if w.held(m) {
-		p := &w.processes[m.from]
+	if n.held(m) {
+		p := &n.processes[m.from]
 		p.deferred = append(p.deferred, sim.Event{Kind: evArrive, Entity: m.to, Arg: int64(id)})
 		return
 	}
-	if w.linkFaults > 0 && w.links[w.link(m.from, m.to)].cuts > 0 && m.leftAt < now {
+	if n.linkFaults > 0 && n.links[n.link(m.from, m.to)].cuts > 0 && m.leftAt < now {
 		// Cut while it was under way.
 		m.stuck = true
-		w.stuck = append(w.stuck, id)
+		n.stuck = append(n.stuck, id)
 		return
 	}
-	to := &w.processes[m.to]
-	if !to.up || m.toInc != to.inc || w.closed(m) {
+	to := &n.processes[m.to]
+	if !to.up || m.toInc != to.inc || n.closed(m) {
 		if to.hostUp {
-			w.refuse(now, id)
+			n.refuse(now, id)
 		} else {
-			w.up.dropped(now, id)
+			n.handler.dropped(now, id)
 		}
 		return
 	}
-	if w.unheard(m) {
-		w.up.dropped(now, id)
+	if n.unheard(m) {
+		n.handler.dropped(now, id)
 		return
 	}
-	if int(m.to) < w.plan.brokers && !m.outOfBand() {
+	if int(m.to) < n.plan.brokers && !m.outOfBand() {
 		b := int(m.to)
-		in := w.machines.NetworkIn(b, now, m.bytes)
-		w.brokers[b].bytesIn += m.bytes
+		in := n.machines.NetworkIn(b, now, m.bytes)
+		n.brokers[b].bytesIn += m.bytes
 		if m.conn >= 0 {
 			// Small messages pass large ones of other connections, and none of their own.
-			c := &w.connections.all[m.conn]
+			c := &n.connections.all[m.conn]
 			in = max(in, c.received)
 			c.received = in
 		}
 		if in > now {
-			w.engine.Schedule(in, evReceive, m.to, int64(id))
+			n.engine.Schedule(in, evReceive, m.to, int64(id))
 			return
 		}
-		w.receive(now, id)
+		n.receive(now, id)
 		return
 	}
 	switch {
 	case to.paused:
 		to.deferred = append(to.deferred, sim.Event{Kind: evProcess, Entity: m.to, Arg: int64(id)})
-	case w.client(m.to):
-		w.takeAnswer(now, id)
+	case n.client(m.to):
+		n.takeAnswer(now, id)
 	default:
-		w.up.process(now, id)
+		n.handler.process(now, id)
 	}
 }
 
 // takeAnswer is a client's work on an answer that it gets.
-func (w *network) takeAnswer(now sim.Time, id msgID) {
-	m := &w.messages[id]
-	if w.waits(now, int(m.from), id, evTake, m.to) {
+func (n *network) takeAnswer(now sim.Time, id msgID) {
+	m := &n.messages[id]
+	if n.waits(now, int(m.from), id, evTake, m.to) {
 		return
 	}
 	m.turn = false
-	done := w.machines.Client(int(m.from), m.to, now, w.clientCost(m.from, m.to))
+	done := n.machines.Client(int(m.from), m.to, now, n.clientCost(m.from, m.to))
 	if m.conn >= 0 {
-		last := w.connections.arrival(m, true)
+		last := n.connections.arrival(m, true)
 		*last = max(*last, done)
 	}
 	if done > now {
-		w.engine.Schedule(done, evProcess, m.to, int64(id))
+		n.engine.Schedule(done, evProcess, m.to, int64(id))
 		return
 	}
-	w.up.process(now, id)
+	n.handler.process(now, id)
 }
 
 // closed says whether a message is a request to a broker that has not opened its
 // port yet: it does so when it is about to be unfenced (BrokerServer.startup,
 // SocketServer.enableRequestProcessing). Until then it may take itself for the
 // leader that it was in its last life, and must not act as one.
-func (w *network) closed(m *message) bool {
-	if int(m.to) >= w.plan.brokers || w.serving(m.to) {
+func (n *network) closed(m *message) bool {
+	if int(m.to) >= n.plan.brokers || n.serving(m.to) {
 		return false
 	}
 	switch m.kind { //nolint:exhaustive // the others are answers, or for the controller that is in the same process
@@ -426,14 +426,14 @@ func (w *network) closed(m *message) bool {
 
 // refuse answers a message to a process that is not there on a host that is: a
 // reset reaches the sender half a round trip later.
-func (w *network) refuse(now sim.Time, id msgID) {
-	m := &w.messages[id]
-	arrive := now.Add(w.delayBetween(m.to, m.from, m.stream))
-	if m.conn >= 0 && w.client(m.from) {
+func (n *network) refuse(now sim.Time, id msgID) {
+	m := &n.messages[id]
+	arrive := now.Add(n.delayBetween(m.to, m.from, m.stream))
+	if m.conn >= 0 && n.client(m.from) {
 		// Behind the last answer of the dead process that is on the way to the client.
-		arrive = max(arrive, w.lastAnswer(m.conn))
+		arrive = max(arrive, n.lastAnswer(m.conn))
 	}
-	w.engine.Schedule(arrive, evReset, m.from, int64(id))
+	n.engine.Schedule(arrive, evReset, m.from, int64(id))
 }
 
 // A process is a server or a client as the network sees it.
@@ -450,13 +450,13 @@ type process struct {
 	deferred    []sim.Event // what happened to it while it was frozen
 }
 
-func (w *network) incarnation(node nodeID) incarnation { return w.processes[node].inc }
+func (n *network) incarnation(node nodeID) incarnation { return n.processes[node].inc }
 
 // die ends a process; with machine, its host vanishes too.
-func (w *network) die(now sim.Time, node nodeID, machine bool) {
-	p := &w.processes[node]
+func (n *network) die(now sim.Time, node nodeID, machine bool) {
+	p := &n.processes[node]
 	if p.paused {
-		w.frozen--
+		n.frozen--
 	}
 	p.up, p.paused, p.votes = false, false, false
 	p.diedInc, p.diedAt, p.diedMachine = p.inc, now, machine
@@ -466,40 +466,40 @@ func (w *network) die(now sim.Time, node nodeID, machine bool) {
 	for _, e := range p.deferred {
 		switch e.Kind {
 		case evArrive, evProcess, evReceive, evRead, evWork, evRespond, evLeave, evTake:
-			w.up.dropped(now, msgID(e.Arg))
+			n.handler.dropped(now, msgID(e.Arg))
 		case evReset:
-			w.up.freeAny(msgID(e.Arg))
+			n.handler.freeAny(msgID(e.Arg))
 		}
 	}
 	p.deferred = p.deferred[:0]
 }
 
 // start begins a new incarnation.
-func (w *network) start(node nodeID) {
-	p := &w.processes[node]
+func (n *network) start(node nodeID) {
+	p := &n.processes[node]
 	p.inc++
 	p.up, p.hostUp, p.paused = true, true, false
 }
 
 // freeze stops a process without closing its sockets.
-func (w *network) freeze(now sim.Time, node nodeID) {
-	p := &w.processes[node]
+func (n *network) freeze(now sim.Time, node nodeID) {
+	p := &n.processes[node]
 	if !p.paused {
-		w.frozen++
+		n.frozen++
 	}
 	p.paused, p.pausedAt = true, now
 }
 
 // thaw lets a process go on: everything that happened to it meanwhile happens
 // now, in order.
-func (w *network) thaw(now sim.Time, node nodeID) {
-	p := &w.processes[node]
+func (n *network) thaw(now sim.Time, node nodeID) {
+	p := &n.processes[node]
 	if p.paused {
-		w.frozen--
+		n.frozen--
 	}
 	p.paused = false
 	for _, e := range p.deferred {
-		w.engine.Schedule(now, e.Kind, e.Entity, e.Arg)
+		n.engine.Schedule(now, e.Kind, e.Entity, e.Arg)
 	}
 	p.deferred = p.deferred[:0]
 }

@@ -79,43 +79,43 @@ func (c *connections) arrival(m *message, toClient bool) *sim.Time {
 
 // connection is the one of a client node to broker b that keeps its requests in order: a
 // producer's for produce requests, a kgo member's for all that peers stand for.
-func (w *network) connection(node, b nodeID) connID {
-	return w.connections.present[int(w.producerOf(node))*w.plan.brokers+int(b)]
+func (n *network) connection(node, b nodeID) connID {
+	return n.connections.present[int(n.producerOf(node))*n.plan.brokers+int(b)]
 }
 
 // hangUp ends that connection at the client's end.
-func (w *network) hangUp(node, b nodeID) {
-	w.connections.renew(w.producerOf(node), b)
+func (n *network) hangUp(node, b nodeID) {
+	n.connections.renew(n.producerOf(node), b)
 }
 
 // board puts a message on a connection.
-func (w *network) board(id msgID, conn connID) {
-	w.messages[id].conn = conn
+func (n *network) board(id msgID, conn connID) {
+	n.messages[id].conn = conn
 	if conn >= 0 {
-		w.connections.all[conn].messages++
+		n.connections.all[conn].messages++
 	}
 }
 
 // lastAnswer is when the last answer on a client connection has reached the client, or will.
-func (w *network) lastAnswer(conn connID) sim.Time { return w.connections.all[conn].arrivals[1] }
+func (n *network) lastAnswer(conn connID) sim.Time { return n.connections.all[conn].arrivals[1] }
 
 // unheard says whether a message is an answer on a connection that its client has closed.
-func (w *network) unheard(m *message) bool {
-	return m.conn >= 0 && w.client(m.to) && w.connections.all[m.conn].closed
+func (n *network) unheard(m *message) bool {
+	return m.conn >= 0 && n.client(m.to) && n.connections.all[m.conn].closed
 }
 
 // mute keeps a request back while its broker has another one of the connection in hand, and
 // says whether it does.
-func (w *network) mute(now sim.Time, id msgID) bool {
-	m := &w.messages[id]
-	c := &w.connections.all[m.conn]
+func (n *network) mute(now sim.Time, id msgID) bool {
+	m := &n.messages[id]
+	c := &n.connections.all[m.conn]
 	switch {
 	case c.unheard >= deafAfter:
-		w.up.dropped(now, id)
+		n.handler.dropped(now, id)
 	case c.current != noMessage:
-		w.push(&c.queue, id)
+		n.push(&c.queue, id)
 	case now < c.mutedUntil:
-		w.engine.Schedule(c.mutedUntil, evReceive, m.to, int64(id))
+		n.engine.Schedule(c.mutedUntil, evReceive, m.to, int64(id))
 	default:
 		c.current = id
 		return false
@@ -124,33 +124,33 @@ func (w *network) mute(now sim.Time, id msgID) bool {
 }
 
 // answeredOn lets a broker go on with a connection on which a response leaves at at.
-func (w *network) answeredOn(conn connID, at sim.Time) {
-	c := &w.connections.all[conn]
+func (n *network) answeredOn(conn connID, at sim.Time) {
+	c := &n.connections.all[conn]
 	if c.closed {
 		c.unheard++
 	}
 	if c.unheard >= deafAfter {
-		w.emptyConnection(at, c)
+		n.emptyConnection(at, c)
 		return
 	}
-	w.unmute(conn, at)
+	n.unmute(conn, at)
 }
 
 // unmute lets a broker take the next request of a client connection once the
 // response to the one before has left, at at.
-func (w *network) unmute(conn connID, at sim.Time) {
-	c := &w.connections.all[conn]
+func (n *network) unmute(conn connID, at sim.Time) {
+	c := &n.connections.all[conn]
 	at = max(at, c.throttled)
 	c.current, c.mutedUntil = noMessage, at
-	if next := w.pop(&c.queue); next != noMessage {
-		w.engine.Schedule(at, evReceive, w.messages[next].to, int64(next))
+	if next := n.pop(&c.queue); next != noMessage {
+		n.engine.Schedule(at, evReceive, n.messages[next].to, int64(next))
 	}
 }
 
 // emptyConnection forgets the request that is in hand on a connection, and those behind it.
-func (w *network) emptyConnection(now sim.Time, c *connection) {
+func (n *network) emptyConnection(now sim.Time, c *connection) {
 	c.current = noMessage
-	for id := w.pop(&c.queue); id != noMessage; id = w.pop(&c.queue) {
-		w.up.dropped(now, id)
+	for id := n.pop(&c.queue); id != noMessage; id = n.pop(&c.queue) {
+		n.handler.dropped(now, id)
 	}
 }

@@ -60,12 +60,12 @@ func (m *machines) emptyHeap(now sim.Time, b int) {
 
 // collecting says whether broker b's threads stand at now. What they were to do with a
 // message happens when they go on.
-func (w *network) collecting(now sim.Time, b int, id msgID, kind sim.Kind) bool {
-	p := &w.machines.heaps[b]
+func (n *network) collecting(now sim.Time, b int, id msgID, kind sim.Kind) bool {
+	p := &n.machines.heaps[b]
 	if now < p.from || now >= p.until {
 		return false
 	}
-	w.messages[id].turn = false // it waits for a processor again then
-	w.engine.Schedule(p.until, kind, sim.Entity(b), int64(id))
+	n.messages[id].turn = false // it waits for a processor again then
+	n.engine.Schedule(p.until, kind, sim.Entity(b), int64(id))
 	return true
 }

@@ -13,8 +13,8 @@ const noNode nodeID = -1
 // link is the index in network.links of the link between two nodes, in either direction. At least
 // one of them is a server: clients do not connect to each other, so the table has nodes × servers
 // entries and grows linearly with the number of clients.
-func (w *network) link(a, b nodeID) int {
-	return int(max(a, b))*w.plan.servers + int(min(a, b))
+func (n *network) link(a, b nodeID) int {
+	return int(max(a, b))*n.plan.servers + int(min(a, b))
 }
 
 // A linkFault is the combined effect of the active network faults on one link.
@@ -49,27 +49,27 @@ func (l *linkFault) change(f *scenarios.Fault, sign int) {
 }
 
 // reachable reports whether no fault blocks the link between two nodes.
-func (w *network) reachable(a, b nodeID) bool {
-	return w.linkFaults == 0 || w.links[w.link(a, b)].cuts == 0
+func (n *network) reachable(a, b nodeID) bool {
+	return n.linkFaults == 0 || n.links[n.link(a, b)].cuts == 0
 }
 
 // producersReach reports whether at least one producer of a topic can reach broker b. For a topic
 // without producers, any client counts.
-func (w *network) producersReach(topic int, b nodeID) bool {
-	p := w.plan
-	if w.linkFaults == 0 || p.nodes == p.servers {
+func (n *network) producersReach(topic int, b nodeID) bool {
+	p := n.plan
+	if n.linkFaults == 0 || p.nodes == p.servers {
 		return true
 	}
 	if p.topics[topic].writers == 0 {
 		for node := p.servers; node < p.nodes; node++ {
-			if w.reachable(nodeID(node), b) {
+			if n.reachable(nodeID(node), b) {
 				return true
 			}
 		}
 		return false
 	}
 	for i := range p.producers {
-		if p.spec.Producers[p.producers[i].producer].Topic == topic && w.reachable(w.producerNode(producerID(i)), b) {
+		if p.spec.Producers[p.producers[i].producer].Topic == topic && n.reachable(n.producerNode(producerID(i)), b) {
 			return true
 		}
 	}
@@ -78,8 +78,8 @@ func (w *network) producersReach(topic int, b nodeID) bool {
 
 // linkDelay draws the time that a faulty link adds to one message: its delay, plus the
 // retransmissions of lost packets, each of which is lost again with the same probability.
-func (w *network) linkDelay(f *linkFault, stream int32) time.Duration {
-	s := &w.netStreams[stream]
+func (n *network) linkDelay(f *linkFault, stream int32) time.Duration {
+	s := &n.netStreams[stream]
 	d := f.delay
 	if f.jitter > 0 {
 		d += s.UniformDuration(-f.jitter, f.jitter)
@@ -93,10 +93,10 @@ func (w *network) linkDelay(f *linkFault, stream int32) time.Duration {
 
 // roundTripPenalty draws the time that delay and packet loss add to a request and its response,
 // for exchanges that are not simulated as messages.
-func (w *network) roundTripPenalty(a, b nodeID, stream int32) time.Duration {
-	if w.linkFaults == 0 {
+func (n *network) roundTripPenalty(a, b nodeID, stream int32) time.Duration {
+	if n.linkFaults == 0 {
 		return 0
 	}
-	f := &w.links[w.link(a, b)]
-	return w.linkDelay(f, stream) + w.linkDelay(f, stream)
+	f := &n.links[n.link(a, b)]
+	return n.linkDelay(f, stream) + n.linkDelay(f, stream)
 }

@@ -112,8 +112,8 @@ func (m *machines) Respond(b int, at sim.Time, bytes int64, wake time.Duration) 
 }
 
 // repeat lets broker b answer as many more requests like one that it has answered, beside all others.
-func (w *network) repeat(now sim.Time, b int, more, in, out float64) {
-	m, broker := &w.machines, &w.brokers[b]
+func (n *network) repeat(now sim.Time, b int, more, in, out float64) {
+	m, broker := &n.machines, &n.brokers[b]
 	work := time.Duration(more * float64(m.host.RequestCost(b, unit.Bytes(in+out))))
 	_, end := m.host.ServeBackground(now, b, work)
 	m.did(b, end, work)

@@ -108,32 +108,32 @@ type part struct {
 }
 
 // newMessage takes a message from the free list, empty but for its kept memory.
-func (w *network) newMessage(kind messageKind, from, to nodeID) msgID {
-	id := w.freeMessage
+func (n *network) newMessage(kind messageKind, from, to nodeID) msgID {
+	id := n.freeMessage
 	if id == noMessage {
-		id = msgID(len(w.messages))
-		w.messages = append(w.messages, message{})
+		id = msgID(len(n.messages))
+		n.messages = append(n.messages, message{})
 	} else {
-		w.freeMessage = w.messages[id].next
+		n.freeMessage = n.messages[id].next
 	}
-	m := &w.messages[id]
+	m := &n.messages[id]
 	parts, entries, views := m.parts[:0], m.entries[:0], m.views[:0]
 	*m = message{
 		kind: kind, from: from, to: to, conn: -1, next: noMessage, parts: parts, entries: entries, views: views,
-		fromInc: w.incarnation(from), toInc: w.incarnation(to), stream: int32(from),
+		fromInc: n.incarnation(from), toInc: n.incarnation(to), stream: int32(from),
 	}
 	return id
 }
 
 // free returns a message to the free list.
-func (w *network) free(id msgID) {
-	if conn := w.messages[id].conn; conn >= 0 {
-		w.connections.all[conn].messages--
-		w.connections.recycle(conn)
+func (n *network) free(id msgID) {
+	if conn := n.messages[id].conn; conn >= 0 {
+		n.connections.all[conn].messages--
+		n.connections.recycle(conn)
 	}
-	w.messages[id].next = w.freeMessage
-	w.messages[id].kind = 0
-	w.freeMessage = id
+	n.messages[id].next = n.freeMessage
+	n.messages[id].kind = 0
+	n.freeMessage = id
 }
 
 // A messageQueue is a first-in-first-out list of messages linked by next.
@@ -141,25 +141,25 @@ type messageQueue struct{ head, tail msgID }
 
 func emptyQueue() messageQueue { return messageQueue{noMessage, noMessage} }
 
-func (w *network) push(q *messageQueue, id msgID) {
-	w.messages[id].next = noMessage
+func (n *network) push(q *messageQueue, id msgID) {
+	n.messages[id].next = noMessage
 	if q.tail == noMessage {
 		q.head = id
 	} else {
-		w.messages[q.tail].next = id
+		n.messages[q.tail].next = id
 	}
 	q.tail = id
 }
 
-func (w *network) pop(q *messageQueue) msgID {
+func (n *network) pop(q *messageQueue) msgID {
 	id := q.head
 	if id == noMessage {
 		return id
 	}
-	q.head = w.messages[id].next
+	q.head = n.messages[id].next
 	if q.head == noMessage {
 		q.tail = noMessage
 	}
-	w.messages[id].next = noMessage
+	n.messages[id].next = noMessage
 	return id
 }

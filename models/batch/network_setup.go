@@ -3,16 +3,16 @@ package batch
 import "github.com/kafkasim/kafkasim/sim/rng"
 
 // resetNetwork numbers processes, racks and connections.
-func (w *network) resetNetwork() {
-	p := w.plan
-	w.processes = make([]process, p.nodes)
-	for i := range w.processes {
-		w.processes[i] = process{up: true, hostUp: true, votes: true, inc: 1, diedInc: -1}
+func (n *network) resetNetwork() {
+	p := n.plan
+	n.processes = make([]process, p.nodes)
+	for i := range n.processes {
+		n.processes[i] = process{up: true, hostUp: true, votes: true, inc: 1, diedInc: -1}
 	}
 	for i := range p.members {
-		w.processes[p.memberAt+i].up = false
+		n.processes[p.memberAt+i].up = false
 	}
-	w.rack = make([]int32, p.nodes)
+	n.rack = make([]int32, p.nodes)
 	racks := map[string]int32{}
 	rackID := func(name string) int32 {
 		id, known := racks[name]
@@ -23,38 +23,38 @@ func (w *network) resetNetwork() {
 		return id
 	}
 	for i := range p.brokers {
-		w.rack[i] = rackID(p.brokerRacks[i])
+		n.rack[i] = rackID(p.brokerRacks[i])
 	}
 	for i := p.brokers; i < p.servers; i++ {
-		w.rack[i] = rackID(p.cluster.ControllerRacks[i-p.brokers])
+		n.rack[i] = rackID(p.cluster.ControllerRacks[i-p.brokers])
 	}
 	for i := range p.producers {
-		w.rack[p.producerAt+i] = rackID(p.producers[i].rack)
+		n.rack[p.producerAt+i] = rackID(p.producers[i].rack)
 	}
 	for i := range p.members {
-		w.rack[p.memberAt+i] = rackID(p.members[i].rack)
+		n.rack[p.memberAt+i] = rackID(p.members[i].rack)
 	}
-	w.connections = newConnections(len(p.producers)+len(p.members), p.brokers)
-	w.resetStreams()
+	n.connections = newConnections(len(p.producers)+len(p.members), p.brokers)
+	n.resetStreams()
 }
 
 // resetStreams names the random streams of the network: one a node, then one a fetcher.
-func (w *network) resetStreams() {
-	p := w.plan
-	w.netStreams = w.netStreams[:0]
+func (n *network) resetStreams() {
+	p := n.plan
+	n.netStreams = n.netStreams[:0]
 	for i := range p.servers {
-		w.netStreams = append(w.netStreams, rng.New(w.seed, nameOf("server", i+1), "network"))
+		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("server", i+1), "network"))
 	}
 	for i := range p.producers {
 		pr := &p.producers[i]
-		w.netStreams = append(w.netStreams, rng.New(w.seed, nameOf("producer/"+p.spec.Producers[pr.producer].Name, pr.instance), "network"))
+		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("producer/"+p.spec.Producers[pr.producer].Name, pr.instance), "network"))
 	}
 	for i := range p.members {
 		m := &p.members[i]
-		w.netStreams = append(w.netStreams, rng.New(w.seed, nameOf("member/"+p.spec.Groups[m.group].Name, m.member), "network"))
+		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("member/"+p.spec.Groups[m.group].Name, m.member), "network"))
 	}
-	w.fetcherAt = int32(len(w.netStreams))
+	n.fetcherAt = int32(len(n.netStreams))
 	for i := range p.brokers * p.brokers * p.cluster.Config.ReplicaFetchers {
-		w.netStreams = append(w.netStreams, rng.New(w.seed, nameOf("fetcher", i), "network"))
+		n.netStreams = append(n.netStreams, rng.New(n.seed, nameOf("fetcher", i), "network"))
 	}
 }

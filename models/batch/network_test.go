@@ -22,16 +22,16 @@ func TestConnectionsKeepTheirOrder(t *testing.T) {
 	last := map[int32]int64{}
 	done, behind := 0, 0
 	o := s.observe(0, func(w *world, e *sim.Event) {
-		if e.Kind != evWork || w.messages[e.Arg].kind != msgProduce {
+		if e.Kind != evWork || w.net.messages[e.Arg].kind != msgProduce {
 			return
 		}
-		m := &w.messages[e.Arg]
+		m := &w.net.messages[e.Arg]
 		done++
 		if m.number < last[int32(m.conn)] {
 			t.Fatalf("request %d of connection %d is done after request %d", m.number, m.conn, last[int32(m.conn)])
 		}
 		last[int32(m.conn)] = m.number
-		if w.connections.all[m.conn].queue.head != noMessage {
+		if w.net.connections.all[m.conn].queue.head != noMessage {
 			behind++
 		}
 	}, func(*world, *sim.Event) {})

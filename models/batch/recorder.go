@@ -20,7 +20,7 @@ import (
 const recorderRoom = 8_000_000
 
 // A recorder writes down what happens in one replication. The world calls it, where
-// something happens, by the tell methods of recorder_tell.go; without one they do
+// something happens, by the tell methods of recorder_hooks.go; without one they do
 // nothing. It draws nothing, schedules nothing and changes nothing of the world.
 type recorder struct {
 	eventlog.Story
@@ -93,10 +93,10 @@ func (r *recorder) begin(w *world) {
 			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topic), Internal: topic.internal || p.partitions[i].topic >= len(p.given.Topics),
 			RetryOf: source[p.partitions[i].topic],
 		}
-		for _, id := range w.assigned[i] {
+		for _, id := range w.cluster.assigned[i] {
 			entry.Replicas = append(entry.Replicas, int32(id)-1)
 		}
-		entry.Start = w.stateOf(kafka.PartitionID(i), &w.control.image[i])
+		entry.Start = w.cluster.stateOf(kafka.PartitionID(i), &w.cluster.control.image[i])
 		r.Partitions = append(r.Partitions, entry)
 	}
 	for i := range p.producers {
@@ -106,18 +106,18 @@ func (r *recorder) begin(w *world) {
 	for i := range p.members {
 		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].group), Number: int32(p.members[i].member)})
 	}
-	r.seen = make([]int64, len(w.replicas))
+	r.seen = make([]int64, len(w.cluster.replicas))
 	r.beats = make([]sim.Time, p.brokers)
 	r.states = make([]groupMoment, len(p.groups))
-	r.Controllers = append(r.Controllers, eventlog.Controller{At: -prologue, Node: int32(w.control.active)})
+	r.Controllers = append(r.Controllers, eventlog.Controller{At: -prologue, Node: int32(w.cluster.control.active)})
 }
 
 // end writes down what the run has left: records, batches and stalls. The ends of
 // the records are there already, from the settling of the ledger.
 func (r *recorder) end() {
 	r.End = sinceStart(r.world.engine.Now())
-	for i := range r.world.batches {
-		b := &r.world.batches[i]
+	for i := range r.world.cluster.batches {
+		b := &r.world.cluster.batches[i]
 		r.Batches = append(r.Batches, eventlog.Batch{
 			First: int32(b.first), Count: b.count, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
 			Appended: int32(b.appended), Found: int32(b.found), Acked: b.fate == fateAcked, Retired: b.retired, Aborted: b.aborted,
@@ -127,13 +127,13 @@ func (r *recorder) end() {
 			continue
 		}
 		index := int32(0)
-		for id := b.first; id >= 0; id = r.world.records[id].next {
+		for id := b.first; id >= 0; id = r.world.cluster.records[id].next {
 			r.Records[id].Batch, r.Records[id].Index = int32(i), index
 			index++
 		}
 	}
-	for i := range r.world.observed.partitions {
-		v := &r.world.observed.partitions[i]
+	for i := range r.world.cluster.observed.partitions {
+		v := &r.world.cluster.observed.partitions[i]
 		stall := eventlog.Stall{}
 		if v.stall > 0 {
 			stall = eventlog.Stall{From: sinceStart(v.stallFrom), To: sinceStart(v.stallFrom.Add(v.stall))}
@@ -165,7 +165,7 @@ func (r *recorder) again() {
 
 // log writes down the batches that a leader has appended since the last look.
 func (r *recorder) log(now sim.Time, id replicaID) {
-	rep := &r.world.replicas[id]
+	rep := &r.world.cluster.replicas[id]
 	for at := max(r.seen[id], rep.log.first); at < rep.log.endPosition(); at++ {
 		e := rep.log.at(at)
 		if r.takes() {
@@ -180,7 +180,7 @@ func (r *recorder) log(now sim.Time, id replicaID) {
 
 // role writes down that a replica leads or follows from now on.
 func (r *recorder) role(now sim.Time, id replicaID) {
-	rep := &r.world.replicas[id]
+	rep := &r.world.cluster.replicas[id]
 	r.seen[id] = rep.log.endPosition()
 	r.Roles = append(r.Roles, eventlog.Role{
 		At: sinceStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Leads: rep.role == roleLeader,
@@ -190,11 +190,11 @@ func (r *recorder) role(now sim.Time, id replicaID) {
 
 // cut writes down that a log has lost the offsets from its end to end.
 func (r *recorder) cut(id replicaID, from, end kafka.Offset, why eventlog.CutKind) {
-	rep := &r.world.replicas[id]
+	rep := &r.world.cluster.replicas[id]
 	if from >= end {
 		return
 	}
-	if why == eventlog.Truncated && !r.world.processes[rep.broker].up {
+	if why == eventlog.Truncated && !r.world.net.processes[rep.broker].up {
 		why = eventlog.Unsynced
 	}
 	r.seen[id] = min(r.seen[id], rep.log.endPosition())
@@ -206,8 +206,8 @@ func (r *recorder) cut(id replicaID, from, end kafka.Offset, why eventlog.CutKin
 // registration writes down a partition's committed change.
 func (r *recorder) registration(now sim.Time, change *kafka.Change, before *kafka.PartitionState) {
 	r.Elections = append(r.Elections, eventlog.Registration{
-		At: sinceStart(now), Partition: int32(change.Partition), Before: r.world.stateOf(change.Partition, before),
-		After: r.world.stateOf(change.Partition, &change.State), Kind: electionKind(change.Election),
+		At: sinceStart(now), Partition: int32(change.Partition), Before: r.world.cluster.stateOf(change.Partition, before),
+		After: r.world.cluster.stateOf(change.Partition, &change.State), Kind: electionKind(change.Election),
 	})
 }
 
@@ -246,7 +246,7 @@ func (r *recorder) brokerChange(now sim.Time, change *kafka.Change) {
 
 // group writes down a coordinator's state if it is another one than before.
 func (r *recorder) group(now sim.Time, group int) {
-	machine := r.world.consumers.groups[group].machine
+	machine := r.world.cluster.consumers.groups[group].machine
 	is := groupMoment{machine.State(), machine.Generation()}
 	if is == r.states[group] {
 		return
@@ -260,11 +260,11 @@ func (r *recorder) group(now sim.Time, group int) {
 // polled writes down what a member's application is handed, a run of offsets of a
 // partition at a time.
 func (r *recorder) polled(now sim.Time, i memberID) {
-	m := &r.world.consumers.members[i]
+	m := &r.world.cluster.consumers.members[i]
 	var run eventlog.Poll
 	for k := range m.polled {
 		p := &m.polled[k]
-		partition := int32(r.world.batches[p.batch].partition)
+		partition := int32(r.world.cluster.batches[p.batch].partition)
 		if run.To == int64(p.offset) && run.Partition == partition && run.From < run.To {
 			run.To++
 			continue
@@ -287,19 +287,19 @@ func (r *recorder) read(at sim.Time, i memberID, p *polledRecord) {
 		return
 	}
 	r.Reads = append(r.Reads, eventlog.Read{
-		At: sinceStart(at), Member: int32(i), Record: int32(p.record), Partition: int32(r.world.batches[p.batch].partition), Offset: int64(p.offset),
+		At: sinceStart(at), Member: int32(i), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 	})
 }
 
 // failure writes down that the processing of a record fails once more.
 func (r *recorder) failure(now sim.Time, i memberID, p *polledRecord) {
-	key := failedRecord{r.world.consumers.members[i].group, p.record}
+	key := failedRecord{r.world.cluster.consumers.members[i].group, p.record}
 	at, known := r.failed[key]
 	if !known {
 		at = len(r.Failures)
 		r.failed[key] = at
 		r.Failures = append(r.Failures, eventlog.Failure{
-			First: sinceStart(now), Record: int32(p.record), Partition: int32(r.world.batches[p.batch].partition), Offset: int64(p.offset),
+			First: sinceStart(now), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 		})
 	}
 	f := &r.Failures[at]
@@ -310,7 +310,7 @@ func (r *recorder) failure(now sim.Time, i memberID, p *polledRecord) {
 // commit writes down what became of a member's OffsetCommit at its coordinator.
 func (r *recorder) commit(at sim.Time, m *message, code groups.GroupError) {
 	i := r.world.memberOf(m.from)
-	group := r.world.consumers.members[i].group
+	group := r.world.cluster.consumers.members[i].group
 	words := ""
 	if code != groups.NoGroupError {
 		words = code.String()
@@ -329,7 +329,7 @@ func (r *recorder) commit(at sim.Time, m *message, code groups.GroupError) {
 func (r *recorder) position(i memberID, o *ownedPartition, offset kafka.Offset, why eventlog.PositionKind) {
 	if why == eventlog.FromReset {
 		why = eventlog.FromLatest
-		switch c := &r.world.consumers.members[i].config.Config; {
+		switch c := &r.world.cluster.consumers.members[i].config.Config; {
 		case c.ResetDuration > 0:
 			why = eventlog.FromDuration
 		case c.ResetEarliest:
@@ -352,7 +352,7 @@ func (r *recorder) drop(i producerID, id recordID, why producer.Outcome) {
 	default:
 		rec.End = eventlog.LostBuffer
 	}
-	held, bytes := r.world.producer[i].machine.Buffered()
+	held, bytes := r.world.cluster.producer[i].machine.Buffered()
 	r.Drops = append(r.Drops, eventlog.Drop{
 		At: sinceStart(r.world.engine.Now()), Producer: int32(i), Record: int32(id), Why: outcomeOf(why), Held: int32(held), Bytes: int64(bytes),
 	})

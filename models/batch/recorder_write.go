@@ -111,7 +111,7 @@ func (r *recorder) fenced(now sim.Time, id kafka.BrokerID) {
 // jams writes down which services have no free thread.
 func (r *recorder) jams(now sim.Time) {
 	at := sinceStart(now)
-	for _, j := range r.world.services.Jams() {
+	for _, j := range r.world.clients.services.Jams() {
 		last := slices.IndexFunc(r.Jams, func(x eventlog.Jam) bool { return int(x.Service) == j.Service && x.To == at-tickStep })
 		if last >= 0 {
 			r.Jams[last].To = at

@@ -53,10 +53,10 @@ func TestSaturation(t *testing.T) {
 	type point struct{ latency, throughput, cpu float64 }
 	run := func(rate int) point {
 		w := warm(t, fmt.Sprintf(loaded, rate, "java"), 2*time.Second)
-		acked, before := w.observed.acked, w.machines.host.Usage(w.engine.Now(), 0)
+		acked, before := w.cluster.observed.acked, w.net.machines.host.Usage(w.engine.Now(), 0)
 		w.advance(4 * time.Second)
-		p := point{throughput: float64(w.observed.acked-acked) / 2}
-		p.cpu = w.machines.host.Usage(w.engine.Now(), 0).Utilization(host.CPU, before)
+		p := point{throughput: float64(w.cluster.observed.acked-acked) / 2}
+		p.cpu = w.net.machines.host.Usage(w.engine.Now(), 0).Utilization(host.CPU, before)
 		for !w.done && w.step() {
 			continue
 		}
@@ -64,11 +64,11 @@ func TestSaturation(t *testing.T) {
 		if w.failure != nil {
 			t.Fatal(w.failure)
 		}
-		p.latency = w.observed.latency[0].Quantile(0.5) / float64(time.Millisecond)
-		if shrinks := w.observed.topics[0].shrinks; shrinks > 0 {
+		p.latency = w.cluster.observed.latency[0].Quantile(0.5) / float64(time.Millisecond)
+		if shrinks := w.cluster.observed.topics[0].shrinks; shrinks > 0 {
 			t.Errorf("%d/s: %d shrinks of an ISR", rate, shrinks)
 		}
-		if got, want := w.observed.delivery[0].Count(), w.observed.latency[0].Count(); got != want {
+		if got, want := w.cluster.observed.delivery[0].Count(), w.cluster.observed.latency[0].Count(); got != want {
 			t.Errorf("%d/s: %d records processed, %d acknowledged", rate, got, want)
 		}
 		t.Logf("%6d/s offered: %6.0f/s acknowledged, median latency %7.1f ms, processors %.0f %%", rate, p.throughput, p.latency, 100*p.cpu)

@@ -168,12 +168,12 @@ consumers:
 func ceiling(t *testing.T, inFlight string) float64 {
 	t.Helper()
 	w := warm(t, fmt.Sprintf(oneConnection, "40000", inFlight), 2*time.Second)
-	before := w.observed.acked
+	before := w.cluster.observed.acked
 	w.advance(6 * time.Second)
 	if w.failure != nil {
 		t.Fatal(w.failure)
 	}
-	return float64(w.observed.acked-before) / 4
+	return float64(w.cluster.observed.acked-before) / 4
 }
 
 // TestCeilingOfOneConnection: a broker works on one request of a connection at a

@@ -44,7 +44,7 @@ func carried(w *world) volume {
 			break
 		}
 		if e.Kind == evArrive {
-			v.count(w, &w.messages[e.Arg])
+			v.count(w, &w.net.messages[e.Arg])
 		}
 		w.dispatch(e)
 	}
@@ -56,12 +56,12 @@ func (v *volume) count(w *world, m *message) {
 	bytes := int64(0)
 	if m.kind == msgProduce {
 		for i := range m.parts {
-			bytes += int64(w.batches[m.parts[i].batch].bytes)
+			bytes += int64(w.cluster.batches[m.parts[i].batch].bytes)
 		}
 	}
 	if m.kind == msgFetchReply || m.kind == msgConsumeReply {
 		for i := range m.entries {
-			if b := &w.batches[m.entries[i].batch]; b.commit < 0 {
+			if b := &w.cluster.batches[m.entries[i].batch]; b.commit < 0 {
 				bytes += int64(b.bytes)
 			}
 		}
@@ -95,13 +95,13 @@ func TestVolumes(t *testing.T) {
 		t.Fatal(w.failure)
 	}
 	produced, written := int64(0), make([]int64, 3)
-	for i := range w.batches {
-		if b := &w.batches[i]; b.commit < 0 {
+	for i := range w.cluster.batches {
+		if b := &w.cluster.batches[i]; b.commit < 0 {
 			produced += int64(b.bytes)
 		}
 	}
-	for i := range w.replicas {
-		if r := &w.replicas[i]; !w.plan.topics[w.plan.partitions[r.partition].topic].internal {
+	for i := range w.cluster.replicas {
+		if r := &w.cluster.replicas[i]; !w.plan.topics[w.plan.partitions[r.partition].topic].internal {
 			written[r.broker] += r.log.bytes
 		}
 	}
@@ -180,8 +180,8 @@ func TestSustained(t *testing.T) {
 			t.Fatal(w.failure)
 		}
 		worst := time.Duration(0)
-		for g := range w.consumers.groups {
-			_, oldest := w.lagNow(w.engine.Now(), g)
+		for g := range w.cluster.consumers.groups {
+			_, oldest := w.cluster.lagNow(w.engine.Now(), g)
 			worst = max(worst, oldest)
 		}
 		return worst

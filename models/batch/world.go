@@ -1,276 +1,257 @@
 package batch
 
 import (
-	"time"
+	"fmt"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
+	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A nodeID is a process: of a broker, a controller or a client. Most events happen to one.
-type nodeID = sim.Entity
+// A world is the complete state of one replication. It holds all parts of the model by value
+// and routes each event and message to the part that handles it. It also checks the invariants
+// and collects the results.
+//
+// The parts point at each other, so a copy of a world is not usable until reset has been called.
+type world struct {
+	env
 
-// Indices into the world's slices.
-type (
-	memberID   int32 // members of groups
-	producerID int32 // producer instances
-	replicaID  int32
-	fetcherID  int32
-	recordID   int32
-	connID     int32 // connections
-	callID     int32 // what a request to a coordinator and its answer say
-)
-
-// A flatID is a partition in a group's flat list of those that it reads, as package groups numbers it.
-type flatID = int32
-
-// An incarnation is the how manieth process of a node it is.
-type incarnation int32
-
-// batchID is the index of a batch in the world's list; batches are never
-// forgotten, since the ledger asks for each at the end.
-type batchID int32
-
-// noBatch is no batch.
-const noBatch batchID = -1
-
-// A record is one record of an application.
-type record struct {
-	at   sim.Time // intended send time
-	next recordID // next record of its batch; -1: the last
-	done uint32   // groups that processed it, by groupPlan.bit
+	net      network
+	cluster  cluster
+	servers  servers
+	clients  clients
+	injector injector
 }
 
-// A batchFate is how a batch ended for its producer.
-type batchFate uint8
-
-const (
-	fateOpen    batchFate = iota // in the client: buffered or in flight
-	fateAcked                    // reported a success; acks=0: handed to the network
-	fateFailed                   // reported failed
-	fateCrashed                  // the producer died first
-	fateCommit                   // not a producer's: a group's commit or group metadata
-)
-
-// prologue is simulated before the scenario's time 0: brokers beat, controllers
-// check, clients connect and groups form, without load. It is long enough for a
-// group's start at any phase, its initial rebalance delay and a cooperative
-// follow-up.
-const prologue = 10 * time.Second
-
-// A batchState is one batch: its records and its fate.
-type batchState struct {
-	first     recordID
-	last      int32
-	count     int32
-	bytes     int32
-	producer  producerID // instance; of a commit: the group
-	partition kafka.PartitionID
-	commit    int32 // index of the commit's content, or -1
-	fate      batchFate
-	appended  uint8    // times that a leader appended it, at most 255
-	found     uint8    // times that it stands in the final log
-	retired   bool     // removed by retention
-	aborted   bool     // its transaction was
-	timedOut  bool     // its transaction was aborted while the producer was still running
-	txn       int32    // the producer epoch of the transaction in which it was sent
-	at        sim.Time // of its first append
-	again     sim.Time // of its latest append
-	sequence  int32
-	epoch     int16
-	pid       int64
+// connectParts sets the pointers between the parts of w. A part points only at the parts that
+// are declared before it; calls in the other direction use messageHandler and clientNotifier.
+func (w *world) connectParts() {
+	n, c, s, cl, inj := &w.net, &w.cluster, &w.servers, &w.clients, &w.injector
+	n.env, n.handler = &w.env, w
+	c.env, c.net = &w.env, n
+	s.env, s.net, s.cluster, s.notifier = &w.env, n, c, cl
+	cl.env, cl.net, cl.cluster, cl.servers = &w.env, n, c, s
+	inj.env, inj.net, inj.cluster, inj.servers, inj.clients = &w.env, n, c, s, cl
 }
 
-// A role is what a broker thinks that it is for a partition.
-type role uint8
+// env is the environment that all parts of a replication share: the topology, the seed, the
+// event engine with its clock, the optional recorder and meters, and the warnings. Every other
+// part embeds it.
+type env struct {
+	plan   *plan
+	shared *shared
+	seed   uint64
+	number int // replication
+	engine sim.Engine
 
-const (
-	roleNone role = iota
-	roleFollower
-	roleLeader
-)
+	teller
+	meter   *partitionMeter // nil: nobody asks by partition
+	scraper *scraper        // nil: nobody scrapes
+	stages  *stageMeter     // nil: nobody asks what is under way
 
-// A replica is one replica of one partition on its broker.
-type replica struct {
-	log        replicaLog
-	hw         kafka.Offset
-	checkpoint kafka.Offset // HW as last checkpointed
-	partition  kafka.PartitionID
-	broker     nodeID
-	epoch      kafka.LeaderEpoch
-	index      kafka.ReplicaIndex
-	role       role
-	throttled  uint8 // the lists of throttled replicas that it is on
-
-	// As a follower.
-	source   nodeID    // broker that it fetches from, or -1
-	fetcher  fetcherID // its fetcher, or -1
-	slot     int32     // position in the fetcher's list
-	news     bool      // in the fetcher's list of replicas with something to send
-	ask      bool      // in the fetcher's list of replicas whose next fetch must name them
-	delayed  bool      // backs off after an error of its own
-	failed   bool      // backs off after its fetcher's, until that one's retryAt
-	backed   bool      // has backed off and fetched nothing since: a truncation makes it back off again
-	named    bool      // the leader has taken a fetch that named it, in the present session
-	level    bool      // it had all that was committed when it last fetched (PartitionFetchState.isReplicaInSync)
-	abstains bool      // from its fetcher's last request, for the throttle
-	delays   int32     // generation of the back-off
-
-	// As a leader.
-	leader    replication.Leader
-	producers replication.ProducerStates // what it knows of idempotent ones
-	readHint  int64                      // where the last look at an offset ended
-	waits     []produceWait              // acks=all requests, in order of their offsets
-	waiting   int                        // first of waits that still waits
-	parked    []memberID                 // consumer sources whose fetch waits for data here
-	alter     bool                       // in the broker's list of ISR proposals
+	existing    []int // partitions of each topic by now
+	topicConfig []scenarios.TopicConfig
+	loadEnd     sim.Time
+	stopping    bool // load is over
+	done        bool
+	failure     error
+	recent      recentEvents
+	warnings    []string
 }
 
-// A produceWait is one partition of an acks=all request that waits for its
-// commit.
-type produceWait struct {
-	until   kafka.Offset // the HW that answers it
-	message msgID
-	part    int32
+// network models the processes, the machines that they run on, and the messages in transit
+// between them. It decides when a message arrives and when its receiver has the CPU time for it,
+// and then passes the message to handler.
+type network struct {
+	*env
+
+	handler messageHandler
+
+	messages    []message
+	freeMessage msgID
+	processes   []process
+	rack        []int32 // of each node
+	netStreams  []rng.Stream
+	fetcherAt   int32       // where fetchers' streams begin
+	links       []linkFault // by link; nil until the first network fault
+	linkFaults  int
+	stuck       []msgID
+	connections connections
+	machines    machines
+	brokers     []broker
+	fetchers    []fetcher
+	tickets     int64
+	frozen      int // processes that are paused
 }
 
-// A fetcher is a replica fetcher thread of a follower for one leader's broker,
-// and that leader's view of its fetch session.
-type fetcher struct {
-	follower, leader nodeID
-	replicas         []replicaID
-	asks             []replicaID // replicas to name in the next request
-	news             []replicaID // at the leader: replicas with data or another HW to send
-	parked           msgID       // request that waits at the leader
-	parkedUntil      sim.Time    // when it is answered without data
-	timer            bool        // an evFetcherTimeout is pending
-	inFlight         bool
-	socketTimer      bool // an evFetcherSocket is pending
-	sentAt           sim.Time
-	patience         time.Duration // with that request
-	session          int32         // grows with each request: stale answers and timers are known by it
-	lastFetch        sim.Time      // when the leader last processed a request of this session
-	established      bool          // the leader has processed one
-	busy             sim.Time      // appends what it got until then
-	outOfISR         int32         // replicas that may have to be proposed for the ISR
-	held             int           // replicas that back off
-	retryAt          sim.Time      // whole-request back-off
-	wakes            sim.Time      // when it looks again whether its throttle lets it ask
-	answered         int32         // the last session that the leader answered
-	answerSent       sim.Time      // when that answer left its process
-	answerAcked      time.Duration // smoothed time from an answer to the next fetch, which acknowledges it
-	fetchAcked       time.Duration // and from a fetch to its answer
+// A messageHandler receives the messages that the network delivers or drops. world implements
+// it, because a message can be addressed to any part.
+type messageHandler interface {
+	// dispatch runs the handler of an event, or defers the event while its process is paused.
+	dispatch(e sim.Event)
+	// process handles a message once its receiver has spent the CPU time for it.
+	process(now sim.Time, id msgID)
+	// dropped disposes of a message that will never be read because its sender or receiver is gone.
+	dropped(now sim.Time, id msgID)
+	// freeAny releases a message of any kind, together with the group request attached to it.
+	freeAny(id msgID)
 }
 
-// A marker is .kafka_cleanshutdown: a broker that has closed its logs in order leaves it
-// with its epoch, and the next process deletes it when it begins to load them
-// (LogManager.shutdown and loadLogs; kafka.md A.10).
-type marker struct {
-	there bool
-	epoch kafka.BrokerEpoch // NoBrokerEpoch: it was never registered
+// cluster holds the data that servers and clients both work on: the cluster metadata (the
+// controller's and each broker's view of it), replicas, records, the state of producers,
+// consumers and transactions, and the metrics. Its methods query that data and update the
+// metrics; the protocol is implemented by servers and clients.
+type cluster struct {
+	*env
+
+	net *network
+
+	control      control
+	peers        []peerView // by broker and broker: what it knows
+	voterCut     []bool
+	uncontrolled freeze // while no controller is active
+
+	assigned  [][]kafka.BrokerID
+	hosts     [][]replicaID // replicas on each broker
+	replicas  []replica
+	fetcherID []int32                    // of each partition
+	state     []kafka.PartitionState     // by broker and partition: what it tells clients
+	views     [][]producer.PartitionView // by broker and topic: the same for a metadata answer; see view
+	minISR    []int                      // min.insync.replicas by broker and topic, as the broker knows it
+
+	records      []record
+	sizes        []unit.Bytes // of the records, where plan.splits
+	batches      []batchState
+	originals    originals
+	producer     []producerState
+	transactions transactions
+	consumers    consumers
+
+	published []publication // by record, up to the last that a service has published
+
+	observed    observed
+	everUnclean []bool // by partition
+	lossy       []bool // brokers that have lost acknowledged bytes
+	anyLossy    bool
+	quotas      quotas
 }
 
-// A broker is a broker process and what it knows.
-type broker struct {
-	life      brokerLife
-	epoch     kafka.BrokerEpoch // of its registration; NoBrokerEpoch before
-	marker    marker            // on its disk
-	proof     marker            // what its process found there when it started
-	wiped     bool              // comes back with empty directories
-	applied   int64             // metadata offset that it has applied
-	applyAt   sim.Time          // when the last scheduled metadata is applied
-	registers int32             // of its current life: attempts
-	boot      boot              // of its current life: the work of its start
-	booted    time.Duration     // how much of that is done
-	bootMarks int               // and which of its marks are behind it
-	bootFrom  sim.Time          // when that was looked at
-	bootIdle  time.Duration     // how long its processors had been idle by then, in all
-	ready     bool              // logs are loaded, and it follows
-	settled   bool              // all of its start is done: it asks to be unfenced
-	shutdown  bool              // wants to stop
-	walk      walk              // through partitions whose brokers have changed
-	fenced    bool              // as it knows itself
-	beat      int32             // number of the control request in flight on the heartbeat channel
-	beatWait  bool
-	beatAt    sim.Time // when the next heartbeat is due; Never: none is planned
-	beatSoon  bool     // another one is due as soon as the present one is answered
-	caughtUp  bool     // the controller has said so since it started
-	beatSince sim.Time // when the request that is being tried was made; Never: none is
-	// Of each channel to the controllers: the node that it takes for the active
-	// one, or -1; and that its last request there has failed.
-	controllers [channels]nodeID
-	broken      [channels]bool
-	dialed      [channels]sim.Time // since when it has tried to connect again; Never: not yet
-	opens       sim.Time           // when the heartbeat channel is connected again, after a cut
-	returns     bool               // comes back as soon as it has stopped
-	quit        bool               // its last process ended because it could not register
-	gone        sim.Time           // when its last process has ended, after it closed its sockets
-	disk        int64              // bytes appended in all
+// servers implements the brokers (broker_*.go) and the KRaft controllers (controller*.go): logs,
+// replication, request handling, the group and transaction coordinators, and startup and shutdown.
+type servers struct {
+	*env
 
-	alters alterQueue // ISR proposals
+	net      *network
+	cluster  *cluster
+	notifier clientNotifier
 
-	timeouts    []ticket // requests that wait for a commit, by when they are given up
-	timeoutHead int
-	timeoutDue  sim.Time // when the first of them is looked at; Never: none waits
+	// Replication.
+	touched   []fetcherID // fetchers whose parked request has data now
+	throttles []throttles // by broker; nil: there has been none
 
-	bytesIn, bytesOut                  int64
-	secondIn, secondOut, secondWritten int64
+	// Partition logs.
+	resigned []replicaID // replicas that have just lost the leadership
+	spare    []memberID
 
-	stuckSince sim.Time // metadata could not reach it since then
-	stuckMeta  bool
+	// Scratch space for ordering fetch sessions.
+	followerOrder sessionOrder[replicaID]
+	consumerOrder sessionOrder[kafka.PartitionID]
+	sessionRanks  sessionRanks
+
+	// Controllers.
+	quorumStream rng.Stream
+	quorumDraws  controller.QuorumDraws
+	changes      []kafka.Change
+	epochs       []kafka.BrokerEpoch
+
+	// Group coordinators.
+	timers []groups.GroupTimer
 }
 
-// An alterQueue is what a broker asks of the controller: one request is under way, and all
-// else waits for the next.
-type alterQueue struct {
-	proposals []replicaID // leader replicas with an ISR to propose
-	inFlight  bool
-	planned   bool // an evAlterSend is pending
-	number    int64
+// A clientNotifier lets a broker affect clients directly, in the few cases that are not modeled
+// as a message. clients implements it.
+type clientNotifier interface {
+	// closeClient closes the connection between the client at node and broker b from the broker's side.
+	closeClient(now sim.Time, node nodeID, b int)
+	// resetMembers notifies the consumers that fetch from broker b, or use it as their group
+	// coordinator, that its process has ended.
+	resetMembers(now sim.Time, b nodeID)
+	// act applies the effects that the state machine of producer i has returned.
+	act(now sim.Time, i producerID, effects []producer.Effect)
 }
 
-// A brokerLife is where a broker process stands.
-type brokerLife uint8
+// clients implements the producers (producer*.go), the consumers (consumer*.go), and the
+// connection and metadata handling that they have in common (client_*.go).
+type clients struct {
+	*env
 
-const (
-	lifeDown brokerLife = iota
-	lifeStarting
-	lifeRunning
-	lifeStopping
-)
+	net     *network
+	cluster *cluster
+	servers *servers
 
-// A producerState is one producer instance and its connections.
-type producerState struct {
-	machine    *producer.Producer
-	arrivals   workload.Arrivals
-	sizes      workload.Sizes
-	sizeStream rng.Stream
-	keys       *workload.Keys // nil: records without a key
-	keyStream  rng.Stream
-	timers     rng.Stream // how late the client's timers are
-	spread     int        // partitions that it knows of and spreads keys over
-	config     *scenarios.ProducerConfig
-	global     []batchID // by the machine's batch id
-	wakeAt     sim.Time
-	wakeEvents [2]sim.Time   // when the earliest near and far event for it comes; Never: none
-	connected  []incarnation // incarnation of the broker that each connection leads to; -1: none
-	connecting []int32       // generation of the attempt under way
-	topic      int
-	first      kafka.PartitionID
-	down       bool
-	lives      int64
-	kgo        kgoClient
-	stint      stint // of a transactional one
+	// Common to producers and consumers.
+	effects       []producer.Effect
+	results       []producer.BatchResult
+	metadataAsked []int64
+	nextBroker    []nodeID // of pickBroker, by node
+	oneTopic      [1]int
+
+	// Services that produce records or that consumers call.
+	services   *services.Run // nil: the scenario has none
+	publishers []publisher   // by service
+	loads      []recordSizes // by who calls services
+
+	// Record processing in consumers.
+	threads crew
+	waiting []flatID // of tryPolled
 }
 
-// A peerView is what a broker knows of another one from the metadata.
-type peerView struct {
-	epoch    kafka.BrokerEpoch
-	fenced   bool
-	stopping bool // in controlled shutdown
+// injector starts and ends the scenario's faults (fault*.go), including planned operations such
+// as rolling restarts and reassignments. It also runs the operator (operator.go).
+type injector struct {
+	*env
+
+	net     *network
+	cluster *cluster
+	servers *servers
+	clients *clients
+
+	faults      faultState
+	faultStream rng.Stream
+}
+
+// producerOf is the producer instance at a node, and producerNode the node of one.
+func (e *env) producerOf(node nodeID) producerID {
+	return producerID(int(node) - e.plan.producerAt)
+}
+
+func (e *env) producerNode(i producerID) nodeID { return nodeID(e.plan.producerAt + int(i)) }
+
+// memberOf is the member of a node.
+func (e *env) memberOf(node nodeID) memberID { return memberID(int(node) - e.plan.memberAt) }
+
+// partitionName is topic-number.
+func (e *env) partitionName(p kafka.PartitionID) string {
+	pp := &e.plan.partitions[p]
+	return fmt.Sprintf("%s-%d", e.plan.topics[pp.topic].name, pp.number)
+}
+
+// hidden says whether a partition is still to be added.
+func (e *env) hidden(p kafka.PartitionID) bool {
+	pp := &e.plan.partitions[p]
+	return pp.number >= e.existing[pp.topic]
+}
+
+// warn adds a sentence to the result.
+func (e *env) warn(text string) {
+	if !slices.Contains(e.warnings, text) {
+		e.warnings = append(e.warnings, text)
+	}
 }

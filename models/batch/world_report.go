@@ -28,14 +28,14 @@ func (w *world) sheet() *tally.Sheet {
 	spec := *w.plan.spec
 	spec.Producers, spec.Topics, spec.Groups = spec.Producers[:w.plan.own], w.plan.given.Topics, w.plan.given.Groups
 	s := &tally.Sheet{
-		Spec: &spec, Bounded: true, Throttles: true, Fencings: w.observed.fencings, Operations: w.faults.work,
+		Spec: &spec, Bounded: true, Throttles: true, Fencings: w.cluster.observed.fencings, Operations: w.injector.faults.work,
 		// Writes are offered until the load ends, and only then missed.
 		Load: min(w.engine.Now(), w.loadEnd).Sub(0) - prologue,
 	}
 	w.producerSheet(s)
 	w.topicSheet(s)
 	w.groupSheet(s)
-	w.consumers.nodes.Report(w.engine.Now(), s)
+	w.cluster.consumers.nodes.Report(w.engine.Now(), s)
 	w.brokerSheet(s)
 	w.serviceSheet(s)
 	return s
@@ -43,9 +43,9 @@ func (w *world) sheet() *tally.Sheet {
 
 // producerSheet fills in every record's end.
 func (w *world) producerSheet(s *tally.Sheet) {
-	bounds := w.lossBound()
+	bounds := w.cluster.lossBound()
 	for p, c := range w.settle()[:w.plan.own] {
-		o := &w.observed.producers[p]
+		o := &w.cluster.observed.producers[p]
 		s.Producers = append(s.Producers, tally.Producer{
 			Records: tally.Records{
 				Generated: o.generated, Acked: c.acked, Delivered: c.ends[eventlog.Delivered],
@@ -54,7 +54,7 @@ func (w *world) producerSheet(s *tally.Sheet) {
 				LostRetention: c.ends[eventlog.LostRetention], LostSkipped: c.ends[eventlog.LostSkipped], InFlight: c.ends[eventlog.InFlight],
 				Truncated: c.truncated, Phantom: c.phantom, DuplicatedWrite: c.written,
 			},
-			Bound: bounds[p], Latency: &w.observed.latency[p], Throttled: w.quotas.producers[p].Throttled(w.engine.Now()),
+			Bound: bounds[p], Latency: &w.cluster.observed.latency[p], Throttled: w.cluster.quotas.producers[p].Throttled(w.engine.Now()),
 		})
 	}
 }
@@ -82,7 +82,7 @@ func (w *world) checkBounds(s *tally.Sheet) {
 
 // topicSheet fills in the topics of the scenario; internal ones come after them.
 func (w *world) topicSheet(s *tally.Sheet) {
-	o, returning := &w.observed, w.returningBrokers()
+	o, returning := &w.cluster.observed, w.returningBrokers()
 	for t := range s.Spec.Topics {
 		c := &o.topics[t]
 		sum := tally.Topic{Clean: c.clean, Unclean: c.unclean, Shrinks: c.shrinks, Expands: c.expands, Failover: &o.failover[t]}
@@ -108,10 +108,10 @@ func (w *world) topicSheet(s *tally.Sheet) {
 func (w *world) returningBrokers() []bool {
 	returning, away := make([]bool, w.plan.brokers), w.stayAway()
 	for b := range returning {
-		returning[b] = !away[b] && w.answers(nodeID(b))
+		returning[b] = !away[b] && w.cluster.answers(nodeID(b))
 	}
-	for i := range w.faults.active {
-		a, f := &w.faults.active[i], &w.plan.spec.Faults[i]
+	for i := range w.injector.faults.active {
+		a, f := &w.injector.faults.active[i], &w.plan.spec.Faults[i]
 		if a.begun && f.Duration == scenarios.Forever && (f.Kind == scenarios.NetworkPartition || f.Kind == scenarios.NetworkLoss && f.Loss >= 1) {
 			return make([]bool, w.plan.brokers) // a running broker may be cut off permanently
 		}
@@ -126,8 +126,8 @@ func (w *world) returningBrokers() []bool {
 
 // awaitsReplica reports whether a partition's ISR lacks the replica of a returning broker.
 func (w *world) awaitsReplica(p int, returning []bool) bool {
-	for i, id := range w.assigned[p] {
-		if returning[id-1] && !w.control.image[p].ISR.Has(kafka.ReplicaIndex(i)) {
+	for i, id := range w.cluster.assigned[p] {
+		if returning[id-1] && !w.cluster.control.image[p].ISR.Has(kafka.ReplicaIndex(i)) {
 			return true
 		}
 	}
@@ -136,7 +136,7 @@ func (w *world) awaitsReplica(p int, returning []bool) bool {
 
 // groupSheet fills in the groups.
 func (w *world) groupSheet(s *tally.Sheet) {
-	o := &w.observed
+	o := &w.cluster.observed
 	for g := range w.plan.spec.Groups {
 		c := &o.groups[g]
 		sum := tally.Group{
@@ -157,22 +157,22 @@ func (w *world) groupSheet(s *tally.Sheet) {
 
 // groupThrottled is for how long a group was held back: in reading, or in writing what it has read if that was longer.
 func (w *world) groupThrottled(group int) time.Duration {
-	throttled := w.quotas.groups[group].Throttled(w.engine.Now())
+	throttled := w.cluster.quotas.groups[group].Throttled(w.engine.Now())
 	if writer := w.plan.members[w.plan.groups[group].first].writer; writer >= 0 {
-		return max(throttled, w.quotas.producers[w.plan.producers[writer].producer].Throttled(w.engine.Now()))
+		return max(throttled, w.cluster.quotas.producers[w.plan.producers[writer].producer].Throttled(w.engine.Now()))
 	}
 	return throttled
 }
 
 // serviceSheet fills in the services and who calls them.
 func (w *world) serviceSheet(s *tally.Sheet) {
-	if w.services == nil {
+	if w.clients.services == nil {
 		return
 	}
-	s.Requests, s.Services = w.services.Requests(), w.services.Used(w.engine.Now())
+	s.Requests, s.Services = w.clients.services.Requests(), w.clients.services.Used(w.engine.Now())
 	for i := range s.Requests {
 		r := &s.Requests[i]
-		r.Age = w.observed.age[i]
+		r.Age = w.cluster.observed.age[i]
 		if r.Total != r.Answered+r.Failed+r.Dropped+r.InFlight {
 			w.violate("of %d requests %d are answered, %d failed, %d dropped and %d under way", r.Total, r.Answered, r.Failed, r.Dropped, r.InFlight)
 		}
@@ -181,8 +181,8 @@ func (w *world) serviceSheet(s *tally.Sheet) {
 
 // brokerSheet fills in the brokers' loads.
 func (w *world) brokerSheet(s *tally.Sheet) {
-	o := &w.observed
-	for b := range w.brokers {
+	o := &w.cluster.observed
+	for b := range w.net.brokers {
 		s.Brokers = append(s.Brokers, tally.Broker{In: &o.in[b], Out: &o.out[b], Written: &o.written[b]})
 	}
 	o.load.report(s)

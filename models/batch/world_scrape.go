@@ -106,9 +106,9 @@ func (s *scraper) cut(fault int32, sides [2]linkSide) {
 // trackStalls records when brokers stop responding to clients. It runs at every tick, because a
 // stall may begin and end between two scrapes.
 func (s *scraper) trackStalls(w *world, at time.Duration) {
-	s.cuts = slices.DeleteFunc(s.cuts, func(c clientCut) bool { return len(w.faults.active[c.fault].links) == 0 })
+	s.cuts = slices.DeleteFunc(s.cuts, func(c clientCut) bool { return len(w.injector.faults.active[c.fault].links) == 0 })
 	for b := range nodeID(w.plan.brokers) {
-		process, node, fenced := &w.processes[b], &s.run.Nodes[b], w.control.peers[b].fenced
+		process, node, fenced := &w.net.processes[b], &s.run.Nodes[b], w.cluster.control.peers[b].fenced
 		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.cuts, func(c clientCut) bool { return slices.Contains(c.nodes, b) })
 		if n := len(node.Stalls); n == 0 || node.Stalls[n-1].To != scenarios.Forever {
 			if stalled && !fenced { // clients do not connect to a broker that is already fenced
@@ -160,25 +160,25 @@ func (s *scraper) tick(w *world, now sim.Time) {
 
 func (s *scraper) node(w *world, now sim.Time, n nodeID) {
 	k, node := s.next, &s.run.Nodes[n]
-	node.Up.Add(k, scrape.Flag(w.answers(n)))
-	node.Active.Add(k, scrape.Flag(w.control.active == n))
+	node.Up.Add(k, scrape.Flag(w.cluster.answers(n)))
+	node.Active.Add(k, scrape.Flag(w.cluster.control.active == n))
 	if !node.Broker {
 		return
 	}
-	node.Fenced.Add(k, scrape.Flag(w.control.peers[n].fenced))
-	node.Incarnation.Add(k, float64(w.incarnation(n)))
-	node.State.Add(k, [...]float64{lifeStarting: scrape.Starting, lifeRunning: scrape.Running, lifeStopping: scrape.Stopping}[w.brokers[n].life])
-	threads, before, config := w.machines.host.Threads(now, int(n)), s.threads[n], &w.plan.cluster.Config
+	node.Fenced.Add(k, scrape.Flag(w.cluster.control.peers[n].fenced))
+	node.Incarnation.Add(k, float64(w.net.incarnation(n)))
+	node.State.Add(k, [...]float64{lifeStarting: scrape.Starting, lifeRunning: scrape.Running, lifeStopping: scrape.Stopping}[w.net.brokers[n].life])
+	threads, before, config := w.net.machines.host.Threads(now, int(n)), s.threads[n], &w.plan.cluster.Config
 	node.HandlersIdle.Add(k, threads.IO.Idle(before.IO, now.Sub(before.At), config.IOThreads))
 	node.NetworkIdle.Add(k, threads.Network.Idle(before.Network, now.Sub(before.At), config.NetworkThreads))
 	// Work that no thread has begun, in requests without a payload.
-	each := max(w.machines.host.RequestCost(int(n), 0), time.Microsecond)
+	each := max(w.net.machines.host.RequestCost(int(n), 0), time.Microsecond)
 	node.Queue.Add(k, min(scrape.FullQueue, float64(threads.IO.Waiting/each)))
 	s.threads[n] = threads
 }
 
 func (s *scraper) partition(w *world, id kafka.PartitionID) {
-	k, p, image, counts := s.next, &s.run.Partitions[id], &w.control.image[id], &s.changes.partitions[id]
+	k, p, image, counts := s.next, &s.run.Partitions[id], &w.cluster.control.image[id], &s.changes.partitions[id]
 	add := func(l *scrape.Line, v float64) {
 		if w.hidden(id) {
 			v = math.NaN()
@@ -186,8 +186,8 @@ func (s *scraper) partition(w *world, id kafka.PartitionID) {
 		l.Add(k, v)
 	}
 	leader, end := float64(scrape.NoLeader), p.End.At(k)
-	if rep, led := w.highWatermark(id); led {
-		if leader = float64(rep.broker); w.answers(rep.broker) { // else the last one that somebody has seen stands
+	if rep, led := w.cluster.highWatermark(id); led {
+		if leader = float64(rep.broker); w.cluster.answers(rep.broker) { // else the last one that somebody has seen stands
 			end = float64(rep.hw)
 		}
 	}
@@ -197,23 +197,23 @@ func (s *scraper) partition(w *world, id kafka.PartitionID) {
 	add(&p.Leader, leader)
 	add(&p.End, end)
 	add(&p.Appended, float64(s.appends[id]))
-	first, replicas := kafka.ReplicaIndex(0), len(w.assigned[id])-image.Absent.Len()-image.Adding.Len() // as Kafka counts for under-replication
+	first, replicas := kafka.ReplicaIndex(0), len(w.cluster.assigned[id])-image.Absent.Len()-image.Adding.Len() // as Kafka counts for under-replication
 	for image.Absent.Has(first) {
 		first++
 	}
-	add(&p.Preferred, float64(w.assigned[id][first]-1))
+	add(&p.Preferred, float64(w.cluster.assigned[id][first]-1))
 	add(&p.Replicas, float64(replicas))
 	add(&p.Adding, float64(image.Adding.Len()))
 	add(&p.InSync, float64(image.ISR.Len()))
-	add(&p.MinISR, float64(scenarios.EffectiveMinISR(w.control.minISR[p.Topic], replicas)))
+	add(&p.MinISR, float64(scenarios.EffectiveMinISR(w.cluster.control.minISR[p.Topic], replicas)))
 	add(&p.Shrinks, float64(counts.shrinks))
 	add(&p.Expands, float64(counts.expands))
 	add(&p.Unclean, float64(counts.unclean))
-	for i, broker := range w.assigned[id] {
+	for i, broker := range w.cluster.assigned[id] {
 		if k == 0 {
 			p.Copies = append(p.Copies, scrape.Copy{Node: int(broker) - 1})
 		}
-		bytes := float64(w.replicas[w.plan.partitions[id].replica+i].log.bytes)
+		bytes := float64(w.cluster.replicas[w.plan.partitions[id].replica+i].log.bytes)
 		if image.Absent.Has(kafka.ReplicaIndex(i)) {
 			bytes = math.NaN()
 		}
@@ -222,10 +222,10 @@ func (s *scraper) partition(w *world, id kafka.PartitionID) {
 }
 
 func (s *scraper) group(w *world, now sim.Time, g int) {
-	k, group, state := s.next, &s.run.Groups[g], &w.consumers.groups[g]
-	_, behind := w.lagNow(now, g)
+	k, group, state := s.next, &s.run.Groups[g], &w.cluster.consumers.groups[g]
+	_, behind := w.cluster.lagNow(now, g)
 	group.Behind.Add(k, behind.Seconds())
-	group.Served.Add(k, scrape.Flag(state.coordinator >= 0 && w.answers(state.coordinator)))
+	group.Served.Add(k, scrape.Flag(state.coordinator >= 0 && w.cluster.answers(state.coordinator)))
 	group.Members.Add(k, float64(state.machine.Members()))
 	for flat := range group.Reads {
 		committed := float64(max(state.committed[flat], 0))

@@ -82,17 +82,17 @@ func (s *series) countDelivered(at sim.Time) {
 
 // sampleCommitted takes how far a group's committed offsets are behind.
 func (w *world) sampleCommitted(group int) {
-	s := &w.observed.series
+	s := &w.cluster.observed.series
 	for flat, line := range s.lag[group] {
 		if line >= 0 {
-			tally.AddTo(&s.lines[line], s.next, w.committedLag(group, flat))
+			tally.AddTo(&s.lines[line], s.next, w.cluster.committedLag(group, flat))
 		}
 	}
 }
 
 // sampleSeries takes the time lines' next point when it is due.
 func (w *world) sampleSeries(now sim.Time) {
-	s := &w.observed.series
+	s := &w.cluster.observed.series
 	if s.next >= s.grid.count || now < sim.Time(prologue).Add(time.Duration(s.next)*s.grid.step) {
 		return
 	}
@@ -101,14 +101,14 @@ func (w *world) sampleSeries(now sim.Time) {
 	}
 	w.sampleRates()
 	w.samplePartitions()
-	for g := range w.consumers.groups {
-		lag, age := w.lagNow(now, g)
+	for g := range w.cluster.consumers.groups {
+		lag, age := w.cluster.lagNow(now, g)
 		s.lines[s.at.Group(g, tally.LineLagRecords)].Values[s.next] = float64(lag)
 		s.lines[s.at.Group(g, tally.LineLagTime)].Values[s.next] = age.Seconds()
 		w.sampleCommitted(g)
 	}
 	for i := range w.plan.spec.Services {
-		s.lines[s.at.Service(i)].Values[s.next] = w.services.Busy(i)
+		s.lines[s.at.Service(i)].Values[s.next] = w.clients.services.Busy(i)
 	}
 	s.sampled = sim.Time(prologue).Add(time.Duration(s.next) * s.grid.step)
 	s.next++
@@ -117,7 +117,7 @@ func (w *world) sampleSeries(now sim.Time) {
 // sampleRates takes what was moved since the last point. Before the first one lies
 // the prologue, which is not a step: its bytes have no rate.
 func (w *world) sampleRates() {
-	s := &w.observed.series
+	s := &w.cluster.observed.series
 	seconds := s.grid.step.Seconds()
 	rate := func(line int, before, now int64) {
 		s.lines[line].Values[s.next] = float64(now-before) / seconds
@@ -126,13 +126,13 @@ func (w *world) sampleRates() {
 	rate(tally.LineGenerated, s.before.generated, n.generated)
 	rate(tally.LineAcked, s.before.acked, n.acked)
 	rate(s.at.Delivered(), 0, s.delivered)
-	if w.services != nil {
+	if w.clients.services != nil {
 		rate(s.at.Requests(), s.before.requests, n.requests)
 		rate(s.at.Requests()+1, s.before.answered, n.answered)
 	}
 	s.before, s.delivered = n, 0
 	for b := range s.loads {
-		br := &w.brokers[b]
+		br := &w.net.brokers[b]
 		if s.next > 0 {
 			rate(s.at.Broker(b, tally.LineIn), s.loads[b].in, br.bytesIn)
 			rate(s.at.Broker(b, tally.LineOut), s.loads[b].out, br.bytesOut)
@@ -146,7 +146,7 @@ func (w *world) sampleRates() {
 // samplePartitions counts partitions by how they are. A broker leads those that it
 // is registered for and whose process runs; the others have no leader.
 func (w *world) samplePartitions() {
-	s := &w.observed.series
+	s := &w.cluster.observed.series
 	at := s.next
 	leaderless, under, underMin := 0, 0, 0
 	for b := range s.loads {
@@ -155,7 +155,7 @@ func (w *world) samplePartitions() {
 	for t := range w.plan.topics {
 		topic := &w.plan.topics[t]
 		for p := topic.first; p < topic.first+kafka.PartitionID(w.existing[t]) && !topic.internal; p++ {
-			v := &w.observed.partitions[p]
+			v := &w.cluster.observed.partitions[p]
 			if v.UnderReplicated {
 				under++
 			}
@@ -166,7 +166,7 @@ func (w *world) samplePartitions() {
 				leaderless++
 				continue
 			}
-			if b := int(w.assigned[p][w.control.image[p].Leader]) - 1; b < len(s.loads) {
+			if b := int(w.cluster.assigned[p][w.cluster.control.image[p].Leader]) - 1; b < len(s.loads) {
 				s.lines[s.at.Broker(b, tally.LineLeaders)].Values[at]++
 			}
 		}
@@ -178,12 +178,12 @@ func (w *world) samplePartitions() {
 
 // recordsSoFar counts what was generated and acknowledged until now, and requests.
 func (w *world) recordsSoFar() moved {
-	n := moved{acked: w.observed.acked}
+	n := moved{acked: w.cluster.observed.acked}
 	for i := range w.plan.own {
-		n.generated += w.observed.producers[i].generated
+		n.generated += w.cluster.observed.producers[i].generated
 	}
-	if w.services != nil {
-		n.requests, n.answered = w.services.SoFar()
+	if w.clients.services != nil {
+		n.requests, n.answered = w.clients.services.SoFar()
 	}
 	return n
 }

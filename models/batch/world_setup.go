@@ -120,32 +120,33 @@ func (w *world) reset(s *shared, number int) {
 	spec := p.spec
 	old := *w
 	*w = world{}
-	w.plan, w.shared, w.number, w.seed, w.engine, w.up = p, s, number, seed, old.engine, w
+	w.connectParts()
+	w.plan, w.shared, w.number, w.seed, w.engine = p, s, number, seed, old.engine
 	w.engine.Reset()
-	w.records, w.sizes, w.batches, w.messages = old.records[:0], old.sizes[:0], old.batches[:0], old.messages[:0]
-	w.published = old.published[:0]
-	w.freeMessage = noMessage
+	w.cluster.records, w.cluster.sizes, w.cluster.batches, w.net.messages = old.cluster.records[:0], old.cluster.sizes[:0], old.cluster.batches[:0], old.net.messages[:0]
+	w.cluster.published = old.cluster.published[:0]
+	w.net.freeMessage = noMessage
 	w.loadEnd = sim.Time(prologue).Add(spec.Duration)
-	w.voterCut = make([]bool, len(p.voters))
-	w.quorumStream = rng.New(w.seed, "controllers", "quorum")
-	w.faultStream = rng.New(w.seed, "faults", "random targets")
+	w.cluster.voterCut = make([]bool, len(p.voters))
+	w.servers.quorumStream = rng.New(w.seed, "controllers", "quorum")
+	w.injector.faultStream = rng.New(w.seed, "faults", "random targets")
 	for i := range p.topics {
 		w.existing = append(w.existing, p.topics[i].created)
 	}
-	w.assigned = p.place(w.seed)
-	w.machines = newMachines(p.cluster.Brokers, &p.cluster.Config, p.nodes, w.seed)
-	w.quotas = newQuotas(p)
-	w.resetNetwork()
-	w.resetControl()
-	w.resetBrokers(old.replicas)
+	w.cluster.assigned = p.place(w.seed)
+	w.net.machines = newMachines(p.cluster.Brokers, &p.cluster.Config, p.nodes, w.seed)
+	w.cluster.quotas = newQuotas(p)
+	w.net.resetNetwork()
+	w.servers.resetControl()
+	w.servers.resetBrokers(old.cluster.replicas)
 	w.resetObserved()
-	w.resetProducers()
-	w.resetTransactions()
-	w.resetConsumers()
-	w.resetServices()
-	w.resetWatches()
-	w.lossy = make([]bool, p.brokers)
-	w.everUnclean = make([]bool, len(p.partitions))
+	w.clients.resetProducers()
+	w.servers.resetTransactions()
+	w.clients.resetConsumers()
+	w.clients.resetServices()
+	w.cluster.resetWatches()
+	w.cluster.lossy = make([]bool, p.brokers)
+	w.cluster.everUnclean = make([]bool, len(p.partitions))
 	w.begin()
 }
 
@@ -169,7 +170,7 @@ func javaHash(s string) int32 {
 func (w *world) resetObserved() {
 	p := w.plan
 	groups := len(p.groups)
-	w.observed = observed{
+	w.cluster.observed = observed{
 		warmupEnds: sim.Time(prologue).Add(p.spec.Warmup),
 		producers:  make([]producerCounts, len(p.spec.Producers)),
 		latency:    make([]stats.Sketch, len(p.spec.Producers)),
@@ -182,14 +183,14 @@ func (w *world) resetObserved() {
 		partitions: make([]partitionWatch, len(p.partitions)), topics: make([]topicCounts, len(p.topics)),
 		groups: make([]groupCounts, groups), age: make([]stats.Sketch, len(p.spec.Requests)),
 	}
-	w.observed.series = newSeries(&w.shared.grid, w)
-	w.faults = faultState{
+	w.cluster.observed.series = newSeries(&w.shared.grid, w)
+	w.injector.faults = faultState{
 		active:  make([]activeFault, len(p.spec.Faults)),
 		rolling: make([]rollingState, len(p.spec.Faults)),
 		tasks:   make([]time.Duration, len(p.spec.Groups)),
 	}
-	for i := range w.faults.rolling {
-		w.faults.rolling[i].current = -1
+	for i := range w.injector.faults.rolling {
+		w.injector.faults.rolling[i].current = -1
 	}
 }
 
@@ -198,43 +199,43 @@ func (w *world) resetObserved() {
 func (w *world) begin() {
 	p := w.plan
 	config := &p.cluster.Config
-	copyPeers := w.control.peers
+	copyPeers := w.cluster.control.peers
 	for b := range p.brokers {
-		copy(w.peers[b*p.brokers:(b+1)*p.brokers], copyPeers)
+		copy(w.cluster.peers[b*p.brokers:(b+1)*p.brokers], copyPeers)
 		id := int32(b)
 		s := rng.New(w.seed, nameOf("broker", b+1), "phases")
-		inc := int64(w.processes[b].inc)
-		w.scheduleBeat(sim.Time(0).Add(s.UniformDuration(0, config.HeartbeatInterval)), nodeID(id))
+		inc := int64(w.net.processes[b].inc)
+		w.servers.scheduleBeat(sim.Time(0).Add(s.UniformDuration(0, config.HeartbeatInterval)), nodeID(id))
 		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.ReplicaLagTimeMax/2)), evISRCheck, sim.Entity(id), inc)
 		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, checkpointsEvery(config))), evCheckpoint, sim.Entity(id), inc)
-		w.scheduleRetention(sim.Time(0).Add(s.UniformDuration(0, config.RetentionCheckInterval)), nodeID(id))
-		w.beginFlushChecks(nodeID(id), s.Float64())
+		w.servers.scheduleRetention(sim.Time(0).Add(s.UniformDuration(0, config.RetentionCheckInterval)), nodeID(id))
+		w.servers.beginFlushChecks(nodeID(id), s.Float64())
 	}
 	for pass := range 2 { // leaders first: a follower's first fetch finds them
 		for b := range p.brokers {
-			for _, r := range w.hosts[b] {
-				rep := &w.replicas[r]
-				state := w.control.image[rep.partition]
+			for _, r := range w.cluster.hosts[b] {
+				rep := &w.cluster.replicas[r]
+				state := w.cluster.control.image[rep.partition]
 				if leads := state.Leader == rep.index; leads == (pass == 0) {
-					w.applyPartition(0, nodeID(b), rep.partition, &state)
+					w.servers.applyPartition(0, nodeID(b), rep.partition, &state)
 				}
 			}
-			for part := range w.control.image {
-				w.state[b*len(p.partitions)+part] = w.control.image[part]
+			for part := range w.cluster.control.image {
+				w.cluster.state[b*len(p.partitions)+part] = w.cluster.control.image[part]
 			}
 		}
 	}
-	w.warnOfFlushTime()
-	s := &w.quorumStream
+	w.servers.warnOfFlushTime()
+	s := &w.servers.quorumStream
 	stale := controller.StaleCheckPeriod(config.SessionTimeout)
-	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, stale)), evStaleCheck, w.control.active, 0)
+	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, stale)), evStaleCheck, w.cluster.control.active, 0)
 	if config.AutoLeaderRebalance {
-		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.LeaderImbalanceInterval)), evPreferred, w.control.active, 0)
+		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.LeaderImbalanceInterval)), evPreferred, w.cluster.control.active, 0)
 	}
-	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.UncleanElectionInterval)), evUnclean, w.control.active, 0)
+	w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.UncleanElectionInterval)), evUnclean, w.cluster.control.active, 0)
 	w.startClients()
-	w.scheduleFaults()
-	w.hireOperator()
+	w.injector.scheduleFaults()
+	w.injector.hireOperator()
 	w.engine.Schedule(sim.Time(tickStep), evTick, 0, 0)
 	w.engine.Schedule(w.loadEnd, evStop, 0, 0)
 	w.engine.Schedule(w.loadEnd.Add(p.spec.Drain), evEnd, 0, 0)
@@ -258,16 +259,16 @@ func (w *world) startClients() {
 			begin, spread = 0, min(spec.Config.HeartbeatInterval, prologue/2)
 		}
 		for i := gp.first; i < gp.first+spec.Members; i++ {
-			node := w.consumers.members[i].node
-			at := begin + w.netStreams[node].UniformDuration(0, spread)
+			node := w.cluster.consumers.members[i].node
+			at := begin + w.net.netStreams[node].UniformDuration(0, spread)
 			w.engine.Schedule(sim.Time(0).Add(at), evMemberStart, node, 0)
 		}
-		w.consumers.scaling[g].plan(w)
+		w.cluster.consumers.scaling[g].plan(w)
 	}
-	for i := range w.producer {
+	for i := range w.cluster.producer {
 		node := w.producerNode(producerID(i))
-		at := prologue - time.Second + w.netStreams[node].UniformDuration(0, 100*time.Millisecond)
+		at := prologue - time.Second + w.net.netStreams[node].UniformDuration(0, 100*time.Millisecond)
 		w.engine.Schedule(sim.Time(0).Add(at), evProducerStart, sim.Entity(i), 0)
-		w.nextRecord(producerID(i))
+		w.clients.nextRecord(producerID(i))
 	}
 }
