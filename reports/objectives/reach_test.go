@@ -50,11 +50,11 @@ func sales(n int, checkout, web, bound float64) []*resulttest.Run {
 }
 
 // judged are the verdicts of objectives on runs of a scenario.
-func judged(t *testing.T, origin result.Origin, spec *scenarios.Spec, runs []*resulttest.Run, objectives ...scenarios.Objective) []result.ObjectiveResult {
+func judged(t *testing.T, origin result.Origin, spec *scenarios.Spec, runs []*resulttest.Run, list ...scenarios.Objective) []result.ObjectiveResult {
 	t.Helper()
 	h := resulttest.Header()
 	h.Origin = origin
-	spec.Objectives = objectives
+	spec.Objectives = list
 	return objectives.Judge(resulttest.Set(t, h, runs...), spec)
 }
 
@@ -93,15 +93,15 @@ func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
 func TestAcksNoneLosesUnseen(t *testing.T) {
 	t.Parallel()
 	spec := shop(scenarios.AcksNone)
-	objectives := []scenarios.Objective{
+	list := []scenarios.Objective{
 		plain("records.lost.acked", equal, 0), plain("records.lost.acked{topic=orders}", equal, 0), plain("records.lost.unconfirmed", equal, 0),
 	}
-	got := judged(t, result.Simulated, spec, sales(30, 9, 9, 0), objectives...)
+	got := judged(t, result.Simulated, spec, sales(30, 9, 9, 0), list...)
 	if got[0].Verdict != result.NoData || got[1].Verdict != result.NoData || got[2].Verdict != result.Pass || !strings.Contains(got[0].Words, "records.lost.unconfirmed") {
 		t.Errorf("%+v", got)
 	}
 	spec.Producers[0].Config.Acks = scenarios.AcksAll
-	if got := judged(t, result.Simulated, spec, sales(30, 9, 9, 0), objectives...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
+	if got := judged(t, result.Simulated, spec, sales(30, 9, 9, 0), list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
 		t.Errorf("one producer asks for acknowledgements: %+v", got)
 	}
 }
@@ -156,14 +156,14 @@ func TestProof(t *testing.T) {
 // Needs says how many runs to do.
 func TestRunsThatWouldSettleIt(t *testing.T) {
 	t.Parallel()
-	objectives := []scenarios.Objective{
+	list := []scenarios.Objective{
 		plain("fencings", equal, 1),
 		aggregate(scenarios.AggregateMax, "fencings", less, 5),
 		probability("fencings", more, 1, less, 0.05), // 0.975 = 0.95^72
 		probability("fencings", more, 1, lessEqual, 0),
 		plain("fencings", equal, 2),
 	}
-	spec := &scenarios.Spec{Objectives: objectives, Expect: objectives[:2]}
+	spec := &scenarios.Spec{Objectives: list, Expect: list[:2]}
 	few := resulttest.Set(t, resulttest.Header(), same("fencings", 5, 1)...)
 	for i, want := range []int{29, 6, 72, 0, 0} {
 		if got := objectives.Judge(few, spec)[i]; got.Needs != want {
@@ -188,7 +188,7 @@ func TestRunsThatWouldSettleIt(t *testing.T) {
 			}
 		}
 	}
-	if got := objectives.ExitCode(objectives.Judge(few, &scenarios.Spec{Objectives: objectives[:2]})); got != 0 {
+	if got := objectives.ExitCode(objectives.Judge(few, &scenarios.Spec{Objectives: list[:2]})); got != 0 {
 		t.Errorf("a measurement that held ends with %d", got)
 	}
 	if math.IsNaN(few.Objectives[0].Observed) {
