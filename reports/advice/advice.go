@@ -79,6 +79,7 @@ func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, t
 		}
 		cure := best.cure(previous, metric, len(cures)+1)
 		cures = append(cures, cure)
+		cure.Effect.FailsObjective = best.sample.stillFailing(cures...) != ""
 		previous, metric = best.sample, nextMetric(best.sample, metric)
 		isUrgent := len(cures) == 1 && metric == largerLoss(set, target)
 		if metric == "" || !s.hasBudget() && !isUrgent {
@@ -115,7 +116,9 @@ func (s *search) withAlternative(ctx context.Context, steps []result.Cure, uncha
 		return steps
 	}
 	cure := best.cure(unchanged, target, 1)
-	cure.Gain += best.sample.stillFailing(cure)
+	failing := best.sample.stillFailing(cure)
+	cure.Gain += failing
+	cure.Effect.FailsObjective = failing != ""
 	return append(steps, cure)
 }
 

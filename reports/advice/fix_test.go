@@ -186,3 +186,23 @@ faults: [{at: 2 s, kind: broker_crash, target: leader of a-0}]
 		t.Errorf("the first fix is %s, want a second replica", first)
 	}
 }
+
+// With 12 partitions at 10/s each, 6 consumers keep up. With 12 they would lag slightly less.
+func TestFixSuggestsTheFewestConsumersThatKeepUp(t *testing.T) {
+	effort.Slow(t)
+	const text = `scenario: slow
+runs: 2
+cluster: {brokers: 3}
+topics: [{name: a, partitions: 12, replication_factor: 3}]
+producers: [{name: web, topic: a, rate: 120/s, record_size: 100 B, keys: {count: 100000}}]
+consumers: [{group: g, topics: [a], members: 2, processing: {time: 40 ms}, config: {max.poll.records: 10}}]
+objectives: [max(lag.time) < 10 s]
+`
+	for plane, duration := range map[string]string{"batch": "60 s", "flow": "1 h"} {
+		t.Run(plane, func(t *testing.T) {
+			t.Parallel()
+			cures, _ := fixesOf(t, text+"duration: "+duration, plane)
+			wantFlags(t, &cures[len(cures)-1], "consumers.g.members=6")
+		})
+	}
+}

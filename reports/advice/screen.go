@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/reports/explain"
@@ -64,7 +66,42 @@ func (s *search) screen(ctx context.Context, previous *sample, metric string, di
 			cmp.Compare(lostIn(a.screened), lostIn(b.screened)),
 		)
 	})
-	return passed
+	return smallestGroupFirst(passed, metric)
+}
+
+// smallestGroupFirst moves a candidate that resizes a group ahead of those with more consumers, if it meets the
+// lag objectives or lags about as little as they do.
+func smallestGroupFirst(ranked []*candidate, metric string) []*candidate {
+	if metric != explain.Lag {
+		return ranked
+	}
+	for i := range ranked {
+		path, size := ranked[i].groupSize()
+		lag := valueIn(ranked[i].screened, metric, 0)
+		for j := i + 1; j < len(ranked); j++ {
+			c := ranked[j]
+			otherPath, otherSize := c.groupSize()
+			if otherPath != path || otherSize >= size {
+				continue
+			}
+			screened := &sample{search: c.sample.search, spec: c.sample.spec, sets: []*result.Set{c.screened}}
+			if extra := screened.figure(metric) - lag; extra < worthAdvice*lag || !isNoticeable(metric, extra) || screened.isAllowed(metric) {
+				copy(ranked[i+1:j+1], ranked[i:j])
+				ranked[i], size = c, otherSize
+			}
+		}
+	}
+	return ranked
+}
+
+// groupSize returns the path and value of a candidate's first flag if it sets the size or maximum size of a group.
+func (c *candidate) groupSize() (path string, size int) {
+	path, value, _ := strings.Cut(c.Parts[0].Set[0], "=")
+	size, err := strconv.Atoi(value)
+	if err != nil || !strings.HasSuffix(path, ".members") && !strings.HasSuffix(path, ".autoscaler.max") {
+		return "", 0
+	}
+	return path, size
 }
 
 // passesScreening reports whether a candidate reduced a metric by enough in its screening run, and lost no

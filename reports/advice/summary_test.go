@@ -68,12 +68,16 @@ objectives:
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			summary := summaryOf(t, causeWith(t, parse(t, text+c.objectives), models.Options{Plane: "batch", Workers: 2}))
+			set := causeWith(t, parse(t, text+c.objectives), models.Options{Plane: "batch", Workers: 2})
+			summary := summaryOf(t, set)
 			if got := strings.Contains(summary, " Fix "); got != c.hasFix {
 				t.Errorf("a fix is offered: %v, want %v", got, c.hasFix)
 			}
 			if got := strings.Contains(summary, "s still fails"); got != c.stillFails {
 				t.Errorf("the objective is said to fail still: %v, want %v", got, c.stillFails)
+			}
+			if c.hasFix && set.Cause.Cures[0].Effect.FailsObjective != c.stillFails {
+				t.Errorf("FailsObjective is %v, want %v", !c.stillFails, c.stillFails)
 			}
 		})
 	}

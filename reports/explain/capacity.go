@@ -139,15 +139,19 @@ func (d *demand) bottleneck(consumers int, peak, lag time.Duration) (class, why 
 		return "", ""
 	}
 	explains := func(o overload) bool { return o.lag > 0 && 2*o.lag >= lag }
-	size, own := g.Size(g.PodsFor(consumers)), share(d.partitions, working)
+	size, own := g.Size(g.PodsFor(consumers)), d.mostPartitions(working)
+	even := d.overloadOf(each, peak, func(int) float64 { return float64(own) / float64(d.partitions) })
 	if o := d.overloadOf(float64(working)*each, peak, func(int) float64 { return 1 }); explains(o) {
 		class, limit := d.limit(consumers)
-		return class, fmt.Sprintf("%s: %s, %s arrive and %s %s", limit, d.period(o), perSecond(o.rate), handle(working), perSecond(o.capacity))
+		why = fmt.Sprintf("%s: %s, %s arrive and %s %s", limit, d.period(o), perSecond(o.rate), handle(working), perSecond(o.capacity))
+		if even.lag > o.lag+o.lag/10 {
+			why += fmt.Sprintf("; the %d partitions are also assigned unevenly, so a consumer with %d of them gets %s and handles %s",
+				d.partitions, own, perSecond(even.rate), perSecond(each))
+		}
+		return class, why
 	}
-	even := d.overloadOf(each, peak, func(int) float64 { return float64(own) / float64(d.partitions) })
 	if explains(even) {
-		why = fmt.Sprintf("%s share the %d partitions of %s unevenly: %s, a consumer with %d of them gets %s and handles %s",
-			size, d.partitions, g.Name, d.period(even), own, perSecond(even.rate), perSecond(each))
+		why = fmt.Sprintf("%s share the %d partitions of %s unevenly: %s", size, d.partitions, g.Name, d.unevenWords(even, working))
 		if class, limit := d.limit(consumers); class == classAtMaximum {
 			return class, limit + ", and " + why
 		}
@@ -163,6 +167,16 @@ func (d *demand) bottleneck(consumers int, peak, lag time.Duration) (class, why 
 		return "", ""
 	}
 	return classHot, fmt.Sprintf("%s: %s, its consumer gets %s and handles %s", d.hotWords(hot), d.period(o), perSecond(o.rate), perSecond(each))
+}
+
+// unevenWords compares the overload of the consumer with the most partitions with the load of the whole group.
+func (d *demand) unevenWords(busiest overload, consumers int) string {
+	words := fmt.Sprintf("%s, a consumer with %d of them gets %s and handles %s",
+		d.period(busiest), d.mostPartitions(consumers), perSecond(busiest.rate), perSecond(busiest.capacity))
+	if rate, capacity := d.rate(busiest.from, busiest.to), float64(consumers)*busiest.capacity; rate < capacity {
+		words += fmt.Sprintf(", although the whole group gets %s and could handle %s", perSecond(rate), perSecond(capacity))
+	}
+	return words
 }
 
 func (d *demand) hotWords(hot *hotSpot) string {

@@ -289,13 +289,10 @@ func (e *extender) groupValue(origin, peer *scenarios.Group, key, value string) 
 	o, p, number := &origin.Config, &peer.Config, numberIn(value)
 	nanoseconds := number * float64(time.Millisecond)
 	switch key {
-	case "members": // one consumer for each partition
-		partitions := 0
-		for _, topic := range peer.Topics {
-			partitions += e.spec.Topics[topic].Partitions
+	case "members":
+		if sizes := demandOf(e.spec, peer).largerSizes(peer.Pods()); len(sizes) > 0 {
+			return settingValue(peer.MembersValue(sizes[0])), peer.Autoscaler == nil
 		}
-		pods := partitions / peer.PerPod()
-		return settingValue(peer.MembersValue(pods)), peer.Autoscaler == nil && pods > peer.Pods()
 	case "commit":
 		return value, origin.Commit == peer.Commit
 	case "protocol":

@@ -124,6 +124,9 @@ func (p *lagPeak) overloaded() *Telling {
 		return nil
 	case class == classScaledLate && waitedForNodes(p.set, g), class == classUneven && g.Autoscaler != nil, class == classScaledLate && shortOfPartitions(p.set, g.Name, p.at):
 		if told := p.scaling(); told != nil {
+			if class == classUneven {
+				told.Why += "; " + why
+			}
 			return told
 		}
 	}

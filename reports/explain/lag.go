@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/result"
@@ -373,6 +374,9 @@ func (t *teller) blameCapacity(w *wait, group, owner int32) string {
 		return classHot
 	case own > least && own > 1 && (g.Autoscaler == nil || class == classUneven):
 		t.told.Why = fmt.Sprintf("%s has %d of %d partitions, others have %d: it is too slow for so many", t.MemberName(owner), own, d.partitions, least)
+		if _, rates, _ := strings.Cut(why, "unevenly: "); class == classUneven {
+			t.told.Why = fmt.Sprintf("%s has %d of %d partitions, others have %d: %s", t.MemberName(owner), own, d.partitions, least, rates)
+		}
 		return classUneven
 	}
 	before := len(t.shares(group, w.from))

@@ -169,10 +169,12 @@ func (t *teller) lostToRetention(id int32) {
 		"storage/.../log/UnifiedLog.java, deleteOldSegments; core/.../log/LogManager.scala, cleanupLogs")
 	t.cure(fmt.Sprintf("a longer retention than %s: longer than the longest outage of a consumer and the time to catch up", limitWords),
 		"disk: the inbound bytes of that time, times the replication_factor", longerRetention(topic)...)
-	if group, found := t.missing(id); found && t.Spec.Groups[group].Members < topic.Partitions {
+	if group, found := t.missing(id); found {
 		spec := &t.Spec.Groups[group]
-		t.cure("more members, or faster processing, so that the group keeps up", "machines; and no more members than partitions are of use",
-			scenarios.Override{Path: "consumers." + spec.Name + ".members", Value: fmt.Sprint(topic.Partitions)})
+		if sizes := demandOf(t.Spec, spec).largerSizes(spec.Pods()); len(sizes) > 0 {
+			t.cure("more members, or faster processing, so that the group keeps up", "machines; and no more members than partitions are of use",
+				sceneOf(t.Spec, spec).inGroup("members", spec.MembersValue(sizes[0]))...)
+		}
 	}
 }
 

@@ -98,18 +98,11 @@ func moreMembers(s *scene) []Cure {
 	if s.group == nil || s.group.Autoscaler != nil {
 		return nil
 	}
-	partitions, members := 0, s.group.Members
-	for _, t := range s.group.Topics {
-		partitions += s.spec.Topics[t].Partitions
-	}
+	d := demandOf(s.spec, s.group)
 	var all []Cure
-	for most := share(partitions, members) - 1; most > 0; most /= 2 {
-		pods := min(s.group.PodsFor(share(partitions, most)), partitions/s.group.PerPod())
-		if pods*s.group.PerPod() <= members || share(partitions, pods*s.group.PerPod()) > most {
-			continue // whole pods cannot do it without more consumers than partitions
-		}
+	for _, pods := range d.largerSizes(s.group.Pods()) {
 		each := "one partition each"
-		if most > 1 {
+		if most := d.mostPartitionsWith(pods); most > 1 {
 			each = fmt.Sprintf("at most %d partitions each", most)
 		}
 		all = append(all, Cure{
@@ -125,31 +118,28 @@ func widerAutoscaler(s *scene) []Cure {
 	if s.group == nil || s.group.Autoscaler == nil {
 		return nil
 	}
-	a, partitions := s.group.Autoscaler, 0
-	for _, t := range s.group.Topics {
-		partitions += s.spec.Topics[t].Partitions
-	}
+	a, d := s.group.Autoscaler, demandOf(s.spec, s.group)
 	var all []Cure
 	if even := "ensure_even_distribution_of_partitions"; a.Kind == "keda" && a.Metric == "lag" && !a.Flags[even] && !a.Flags["limit_to_partitions_with_lag"] {
 		all = append(all, Cure{
 			Setting: "ensureEvenDistributionOfPartitions in KEDA's trigger for " + s.group.Name + ", which does not stop a few members short of the partitions",
 			Price:   "larger steps", Set: s.inGroup("autoscaler."+even, true),
 		})
-		if finer := 100 / max(1, partitions); finer > 0 && finer < 10 { // percent; the HPA's own are 10
+		if finer := 100 / max(1, d.partitions); finer > 0 && finer < 10 { // percent; the HPA's own are 10
 			all = append(all, Cure{
 				Setting: fmt.Sprintf("a tolerance of %d %% in the scaleUp of KEDA's HPA for %s, which does not stop a few members short of the partitions", finer, s.group.Name),
 				Price:   "more changes, with a rebalance each", Set: s.inGroup("autoscaler.tolerance", float64(finer)/100),
 			})
 		}
 	}
-	useful := max(1, partitions/s.group.PerPod()) // pods in which every consumer gets a partition
-	if most := min(2*a.Max, useful); most > a.Max {
+	sizes := d.largerSizes(a.Max)
+	for _, most := range sizes[:min(2, len(sizes))] { // the second has headroom for scaling late
 		all = append(all, Cure{
 			Setting: fmt.Sprintf("up to %s of %s instead of %d", s.group.Size(most), s.group.Name, a.Max),
 			Price:   "those processes, while the load is high", Set: s.inGroup("autoscaler.max", most),
 		})
 	}
-	if least := min(2*max(a.Min, 1), a.Max, useful); least > a.Min {
+	if least := d.largerMinimum(); least > a.Min {
 		set := s.inGroup("autoscaler.min", least)
 		if s.group.Pods() < least { // it begins with as many
 			set = append(set, s.inGroup("members", s.group.MembersValue(least))...)

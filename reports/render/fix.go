@@ -25,8 +25,8 @@ func fixesInWords(set *result.Set) []statement {
 			fix.words += ": " + cure.Gain
 		}
 		remaining := remainingInWords(set, cure)
-		if remaining != "" {
-			fix = statement{lead: fix.lead, words: fix.words} // not highlighted, because records are still lost
+		if remaining != "" || cure.Effect != nil && cure.Effect.FailsObjective {
+			fix = statement{lead: fix.lead, words: fix.words} // not highlighted, because the problem remains
 		}
 		all = append(all, fix)
 		if isLast := i == len(cures)-1 || cures[i+1].Step <= cure.Step; isLast && remaining != "" {

@@ -39,3 +39,13 @@ Fix: alternatively, third`
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
+
+func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
+	t.Parallel()
+	for _, fails := range []bool{false, true} {
+		set := &result.Set{Cause: &result.Cause{Cures: []result.Cure{{Setting: "more consumers", Step: 1, Effect: &result.Effect{FailsObjective: fails}}}}}
+		if highlighted := fixesInWords(set)[0].style == good; highlighted == fails {
+			t.Errorf("the objective fails: %v, and the fix is highlighted: %v", fails, highlighted)
+		}
+	}
+}

@@ -14,6 +14,8 @@ type Effect struct {
 	// Proven is true if the closed-form bound shows that no run can lose an acknowledged record.
 	Proven    bool            `json:"proven,omitempty"`
 	Remaining []RemainingLoss `json:"remaining,omitempty"`
+	// FailsObjective is true if an objective on the metric of this step or an earlier one still fails.
+	FailsObjective bool `json:"fails_objective,omitempty"`
 }
 
 // A RemainingLoss is a kind of loss that still occurs with a Cure.
