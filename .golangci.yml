@@ -1,7 +1,6 @@
-# House rules that a linter can check; what no linter sees (map ranging,
-# transitive imports, the direction of arrows between our own packages, file
-# sizes) is tested in internal/tidy. `make lint` runs this, `make fmt` repairs
-# what can be repaired.
+# The house rules that a linter can check. internal/tidy tests the others: iteration over maps,
+# transitive imports, the direction of imports, and file sizes. `make lint` runs the linters, and
+# `make fmt` formats the code.
 version: "2"
 
 formatters:
@@ -44,7 +43,7 @@ linters:
     - unconvert
     - unparam
     - copyloopvar
-    # Tests, and excuses.
+    # Tests and nolint directives.
     - thelper
     - usetesting
     - nolintlint
@@ -52,7 +51,7 @@ linters:
     govet:
       enable: [nilness]
     staticcheck:
-      # What is left out: other linters' subjects, and offers to write the same differently.
+      # Excluded: checks that other linters cover, and quick-fix suggestions.
       checks: [all, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, "-QF*"]
     exhaustive:
       default-signifies-exhaustive: false
@@ -92,7 +91,7 @@ linters:
         - {pattern: '^os\.(Getenv|LookupEnv|Environ)$', msg: the environment is no input of the core}
         - {pattern: '^(os\.Exit|log\.Fatal.*)$', msg: only main may exit}
         - {pattern: '^os\.(Open.*|Create.*|ReadFile|WriteFile|Rename|Remove.*|Truncate|CopyFS)$', msg: "commands touch files by session.files alone, which keeps outputs from replacing what is read"}
-    # Which foreign packages may be used where. A new one needs a row
+    # The third-party packages that each folder may import. A new one needs a row
     # in docs/decisions.md.
     depguard:
       rules:
@@ -117,7 +116,7 @@ linters:
         models:
           list-mode: original
           files: ["**/models/**/*.go", "!**/models/plan/catalogue.go", "!**/kafkatest/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models/result, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum]
           deny: *noOutside
         catalogue:
           list-mode: original
@@ -126,8 +125,8 @@ linters:
           deny: *noOutside
         reports:
           list-mode: original
-          files: ["**/reports/**/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models/guarantee, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/jedib0t/go-pretty]
+          files: ["**/reports/**/*.go", "!**/reports/alerts/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/jedib0t/go-pretty]
           deny: *noOutside
         harness:
           list-mode: original
@@ -135,7 +134,7 @@ linters:
           allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs, github.com/florianl/go-nfqueue, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
         alerts:
           list-mode: original
-          files: ["**/alerts/*.go", "!$test"]
+          files: ["**/reports/alerts/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/prometheus/prometheus, github.com/prometheus/common/model, go.yaml.in/yaml/v3]
         command:
           list-mode: original
@@ -145,7 +144,7 @@ linters:
           list-mode: original
           files: ["**/internal/**/*.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/goccy/go-yaml]
-        # The program builds on macOS too, where only real Kafka lacks something.
+        # The program also builds on macOS, where only some faults on real Kafka are missing.
         linux:
           list-mode: lax
           files: ["!**/*_linux.go", "!**/*_linux_test.go", "!**/harness/cluster/lock.go"]
@@ -161,9 +160,9 @@ linters:
       # The command line and the harness are the impure shell: they read the clock and the environment.
       - {path: ^(cmd|harness)/, linters: [forbidigo], text: (wall clock|environment)}
       - {path: ^cmd/kafkasim/main\.go$, linters: [forbidigo], text: only main may exit}
-      # Of a command's files one place knows; the machine's memory is no file of a user.
+      # Commands access users' files only in files.go. memory.go reads system files.
       - {path: '^(harness/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
-      # Sorted keys have an order.
+      # Sorting the keys of a map makes their order deterministic.
       - {linters: [forbidigo], text: map order is random, source: 'slices\.Sorted(Func|StableFunc)?\(maps\.(Keys|Values)\('}
       - {path: _test\.go, linters: [funlen, gocognit, unparam]}
       # A test may wait, and may read its own environment (GOLDEN=update).

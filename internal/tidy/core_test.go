@@ -1,7 +1,6 @@
 package tidy
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -10,18 +9,15 @@ import (
 
 const module = "github.com/kafkasim/kafkasim"
 
-// coreRoots are the folders whose packages are pure: no wall clock, no network,
-// no processes, no map order.
-func coreRoots() []string { return []string{"sim", "scenarios", "models", "reports"} }
-
-// isCore reports whether one of our packages is part of the core.
+// isCore reports whether a package must be free of the wall clock, the network, processes and map
+// iteration order. That is the root package and every layer below it, except for the two packages
+// that link net/http through Prometheus' rule engine.
 func isCore(pkg string) bool {
-	path, ours := strings.CutPrefix(pkg, module+"/")
-	if !ours {
+	if pkg == module+"/reports/alerts" || pkg == module+"/reports/alerts/drill" {
 		return false
 	}
-	first, _, _ := strings.Cut(path, "/")
-	return slices.Contains(coreRoots(), first)
+	layer := layerOf(pkg)
+	return layer >= 0 && layer <= layerOf(module)
 }
 
 // outside are the packages that would let the core reach the world.
