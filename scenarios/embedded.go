@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -101,7 +102,7 @@ func Nearest(name string) string {
 	for _, e := range Embedded() {
 		all = append(all, e.Name)
 	}
-	return nearOf(name, all)
+	return diag.Suggest(name, all)
 }
 
 // ByName finds an embedded scenario.

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestNamesAreUnique: a name says which scenario is meant, in whichever folder it is.
@@ -36,12 +38,12 @@ func TestVerifyScenariosFitRealKafka(t *testing.T) {
 			continue
 		}
 		spec := mustParse(t, string(e.Source))
-		suite, client := "", FranzGo
+		suite, client := "", scenario.FranzGo
 		switch {
 		case slices.Contains(suites["short"], e.Name):
 			suite = "short"
 		case slices.Contains(suites["java"], e.Name):
-			suite, client = "java", Java
+			suite, client = "java", scenario.Java
 		}
 		row := fmt.Sprintf("| `%s` | %s | %s |", e.Name, suite, spellSeconds(spec.Duration))
 		if !strings.Contains(string(readme), row) {
@@ -65,7 +67,7 @@ func TestVerifyScenariosFitRealKafka(t *testing.T) {
 func spellSeconds(d time.Duration) string { return fmt.Sprintf("%d s", int(d.Seconds())) }
 
 // unfit says what keeps a scenario from being run on a small test bed.
-func unfit(s *Spec, client Client, short bool) (problems []string) {
+func unfit(s *Spec, client scenario.Client, short bool) (problems []string) {
 	say := func(wrong bool, format string, args ...any) {
 		if wrong {
 			problems = append(problems, fmt.Sprintf(format, args...))
@@ -79,7 +81,7 @@ func unfit(s *Spec, client Client, short bool) (problems []string) {
 	say(s.Duration > 70*time.Second || s.Drain > time.Minute, "it takes %v and %v", s.Duration, s.Drain)
 	say(short && (s.Duration > 35*time.Second || c.Controllers > 1), "too much for the short suite")
 	say(s.Warmup < 4*time.Second, "a warm-up of %v", s.Warmup)
-	say(!s.Uses(client) && len(s.Producers) > 0 || s.Uses(Java) && s.Uses(FranzGo), "its clients are not all of the library that it is for")
+	say(!s.Uses(client) && len(s.Producers) > 0 || s.Uses(scenario.Java) && s.Uses(scenario.FranzGo), "its clients are not all of the library that it is for")
 	for i := range s.Topics {
 		say(s.Topics[i].Assignment == nil, "nobody says where %s is", s.Topics[i].Name)
 	}

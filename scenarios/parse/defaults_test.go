@@ -1,0 +1,121 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// plentiful has a map of each kind that the language knows, with no more keys than it needs.
+const plentiful = `scenario: plentiful
+duration: 10 min
+cluster: {brokers: 6, racks: 3}
+topics:
+  - {name: events, partitions: 6, replication_factor: 3}
+  - {name: copies, partitions: 6, replication_factor: 3}
+producers:
+  - {name: web, topic: events, rate: {shape: diurnal, peak: 100/s, peak_to_trough: 2, bursts: [{at: 1 min, factor: 2, hold: 10 s}]}, record_size: 1 KiB, keys: {count: 100}}
+  - {name: app, topic: copies, rate: 100/s, record_size: {mean: 1 KiB, p99: 2 KiB}}
+consumers:
+  - {group: plain, topics: [events], members: 3, processing: {time: 0.2 ms}}
+  - {group: kgo, topics: [events], members: 3, client: franz-go, processing: {time: 0.2 ms}}
+  - {group: above, topics: [events], processing: {time: 0.2 ms}, autoscaler: {kind: threshold, metric: cpu, scale_up_above: 80 %, scale_down_below: 20 %, max: 6}}
+  - {group: target, topics: [events], processing: {time: 0.2 ms}, autoscaler: {kind: target_tracking, metric: records_per_second, target: 50/s, max: 6}}
+  - {group: keda, topics: [events], processing: {time: 0.2 ms}, autoscaler: {kind: keda}}
+  - {group: router, topics: [events], members: 3, processing: {time: 0.2 ms}, forward: copies}
+  - {group: sums, topics: [events], members: 3, processing: {time: 0.2 ms}, state: {size: 1 GB}}
+faults:
+  - {at: 1 min, kind: consumer_crash, target: member 1 of plain, duration: 5 s}
+  - {at: 2 min, kind: consumer_stop, target: member 1 of sums, duration: 5 s}
+  - {at: 3 min, kind: rolling_restart, target: each}
+  - {at: 4 min, kind: network_delay, target: broker 1, delay: 5 ms}
+  - {process: exponential, mtbf: 4000 h, each: machine, kind: machine_loss, duration: 10 min}
+`
+
+// What is said by default changes nothing: neither what a scenario means, nor what can run it, nor what is
+// warned of.
+func TestSayingADefaultChangesNothing(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	said := 0
+	for name, text := range map[string]string{"plentiful": plentiful, "two clusters": twoClusters(t)} {
+		before := allOf(mustParse(t, text))
+		defaults := defaultsOf(text)
+		for _, place := range []kafkaconfig.Scope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
+			path := map[kafkaconfig.Scope]string{kafkaconfig.BrokerScope: "cluster", kafkaconfig.TopicScope: "topics.events", kafkaconfig.ProducerScope: "producers.web", kafkaconfig.ConsumerScope: "consumers.plain"}[place]
+			for _, rule := range place.Table().Rules() {
+				defaults[path+".config."+rule.Name] = rule.Default
+			}
+		}
+		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // the rules of synonyms have no default of their own
+		// Said alone it is the longest wait too (CommonClientConfigs.postProcessReconnectBackoffConfigs).
+		delete(defaults, "producers.web.config.reconnect.backoff.ms")
+		delete(defaults, "consumers.plain.config.reconnect.backoff.ms")
+		for path, value := range defaults {
+			spec, problems := Scenario("test.yaml", []byte(text), Options{Overrides: []scenario.Override{{Path: path, Value: value}}})
+			if len(problems) > 0 { // it does not go with the other keys, or is told in words
+				continue
+			}
+			said++
+			if got := allOf(spec); got != before {
+				t.Errorf("%s: %s=%s is another scenario:\n%s\nwithout it:\n%s", name, path, value, got, before)
+			}
+		}
+	}
+	if said < 200 {
+		t.Errorf("only %d defaults could be said", said)
+	}
+}
+
+// allOf is all that a spec says of a scenario, but where it stands.
+func allOf(s *scenario.Spec) string {
+	var said []string
+	for _, p := range append(s.Unsupported, s.Warnings...) {
+		said = append(said, p.Message)
+	}
+	return s.SHA256 + "\n" + strings.Join(said, "\n")
+}
+
+// defaultsOf are the keys that a scenario leaves out and whose description ends with a default.
+func defaultsOf(text string) map[string]string {
+	all := map[string]string{}
+	var walk func(at *schema, n *node, path string)
+	walk = func(at *schema, n *node, path string) {
+		for _, e := range n.entries {
+			if p := at.property(e.key); p != nil {
+				walk(p, e.value, path+e.key+".")
+			}
+		}
+		for i, item := range n.items {
+			name := item.nameOf()
+			if name == "" {
+				name = quantity.FormatInt(int64(i))
+			}
+			walk(at, item, path+name+".")
+		}
+		if n.kind != mapNode {
+			return
+		}
+		if kind := n.get("kind"); kind != nil {
+			of, _ := autoscale.Find(kind.text)
+			for _, k := range of.Keys {
+				if n.get(k.Name) == nil && k.Standard != "" && !k.OfBehavior() { // where there is none, the rules are others
+					all[path+k.Name] = k.Standard
+				}
+			}
+		}
+		for _, key := range at.keys() {
+			doc := at.property(key).Description
+			if i := strings.LastIndex(doc, "; "); i >= 0 && n.get(key) == nil && key != "from" && all[path+key] == "" {
+				all[path+key] = doc[i+2:]
+			}
+		}
+	}
+	walk(scenarioShape(&fileScenario{}).schema(), loadYAML(&reader{}, []byte(text), place{}), "")
+	return all
+}

@@ -1,0 +1,168 @@
+package parse
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+)
+
+func TestShippedSchemaIsUpToDate(t *testing.T) {
+	t.Parallel()
+	want, err := generateSchema()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if os.Getenv("GOLDEN") == "update" {
+		if err := os.WriteFile("../schema.json", want, 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if !bytes.Equal(readShipped(t, "schema.json"), want) {
+		t.Error("schema.json is not what the parser's tables say; run: GOLDEN=update go test ./scenarios/parse")
+	}
+}
+
+// shippedSchemaAccepts compiles schema.json and returns a check of YAML against
+// it.
+func shippedSchemaAccepts(tb testing.TB) func(source []byte) error {
+	tb.Helper()
+	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(readShipped(tb, "schema.json")))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	compiler := jsonschema.NewCompiler()
+	if err := compiler.AddResource("schema.json", document); err != nil {
+		tb.Fatal(err)
+	}
+	compiled, err := compiler.Compile("schema.json")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return func(source []byte) error {
+		r := &reader{}
+		return compiled.Validate(plainValue(loadYAML(r, source, place{})))
+	}
+}
+
+// plainValue is what an editor makes of a node: numbers and flags where they
+// stand without quotes.
+func plainValue(n *node) any {
+	switch {
+	case n.kind == mapNode:
+		m := make(map[string]any, len(n.entries))
+		for _, e := range n.entries {
+			m[e.key] = plainValue(e.value)
+		}
+		return m
+	case n.kind == listNode:
+		list := make([]any, len(n.items))
+		for i, item := range n.items {
+			list[i] = plainValue(item)
+		}
+		return list
+	case n.kind == emptyNode:
+		return nil
+	case !n.quoted && (n.text == "true" || n.text == "false"):
+		return n.text == "true"
+	case !n.quoted && quantity.IsNumber(n.text):
+		v, err := quantity.DecodeNumber(n.text)
+		if err != nil {
+			panic(err) // quantity.IsNumber said that it is one
+		}
+		return v
+	}
+	return n.text
+}
+
+func TestShippedScenariosAreValid(t *testing.T) {
+	t.Parallel()
+	accepts := shippedSchemaAccepts(t)
+	shipped := shippedScenarios(t)
+	shipped = append(shipped, shippedScenario{Name: "starter", Source: readShipped(t, "starter.yaml")}, shippedScenario{Name: "example", Source: []byte(example(t))},
+		shippedScenario{Name: "in few lines", Source: []byte(inFewLines(t))}, shippedScenario{Name: "two clusters", Source: []byte(twoClusters(t))})
+	for _, e := range shipped {
+		t.Run(e.Name, func(t *testing.T) {
+			t.Parallel()
+			spec := mustParse(t, string(e.Source))
+			checkSpec(t, spec)
+			if e.Folder != "" && spec.Name != e.Name {
+				t.Errorf("the file is called %s and the scenario %s", e.Name, spec.Name)
+			}
+			if err := accepts(e.Source); err != nil {
+				t.Errorf("the schema refuses it: %v", err)
+			}
+		})
+	}
+	if s := mustParse(t, string(readShipped(t, "starter.yaml"))); len(s.Unsupported) > 0 {
+		t.Errorf("the starter cannot run: %v", s.Unsupported)
+	}
+	for line := range strings.Lines(string(readShipped(t, "starter.yaml"))) {
+		if len(line) > 81 {
+			t.Errorf("a line of the starter is too long for a terminal: %s", line)
+		}
+	}
+}
+
+func TestSchemaRefusesWhatIsPlainlyWrong(t *testing.T) {
+	t.Parallel()
+	accepts := shippedSchemaAccepts(t)
+	for name, change := range map[string][2]string{
+		"unknown key":      {"duration:", "durations: 1\nduration:"},
+		"missing key":      {"duration: 1 min\n", ""},
+		"unit":             {"1 min", "1 minute"},
+		"text for a count": {"partitions: 4", "partitions: four"},
+		"unknown word":     {"group: readers,", "group: readers, client: sarama,"},
+		"out of range":     {"replication_factor: 3", "replication_factor: 33"},
+	} {
+		changed := strings.Replace(small, change[0], change[1], 1)
+		if changed == small {
+			t.Fatalf("%s changes nothing", name)
+		}
+		if accepts([]byte(changed)) == nil {
+			t.Errorf("%s: the schema accepts it", name)
+		}
+	}
+	if err := accepts([]byte(small)); err != nil {
+		t.Errorf("the schema refuses a good scenario: %v", err)
+	}
+}
+
+// A shippedScenario is a file that package scenarios embeds. These tests read the files from disk, because that
+// package imports this one.
+type shippedScenario struct {
+	Name, Folder string
+	Source       []byte
+}
+
+// shippedScenarios reads all shipped scenarios except the starter.
+func shippedScenarios(tb testing.TB) []shippedScenario {
+	tb.Helper()
+	files, err := filepath.Glob("../*/*.yaml")
+	if err != nil || len(files) == 0 {
+		tb.Fatalf("no shipped scenarios found: %v", err)
+	}
+	var all []shippedScenario
+	for _, file := range files {
+		if folder, base := filepath.Base(filepath.Dir(file)), filepath.Base(file); folder != "hardware" {
+			all = append(all, shippedScenario{strings.TrimSuffix(base, ".yaml"), folder, readShipped(tb, filepath.Join(folder, base))})
+		}
+	}
+	return all
+}
+
+// readShipped reads a file by its path within the scenarios directory.
+func readShipped(tb testing.TB, path string) []byte {
+	tb.Helper()
+	source, err := os.ReadFile(filepath.Join("..", path))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return source
+}

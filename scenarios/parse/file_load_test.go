@@ -1,0 +1,61 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// TestRatesInBytes: wherever a producer has a rate, bytes a second mean as many records as
+// they hold on average, and the scenario is the same as the one that says so in records.
+func TestRatesInBytes(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ size, bytes, records string }{
+		"one rate":  {"1 KB", "60 MB/s", "60k/s"},
+		"lognormal": {"{mean: 2 KiB, p99: 8 KiB}", "1 MiB/s", "512/s"},
+		"constant":  {"1 KB", "{shape: constant, rate: 1 MB/s}", "1k/s"},
+		"diurnal":   {"1 KB", "{shape: diurnal, peak: 1 GB/s, peak_to_trough: 5}", "{shape: diurnal, peak: 1M/s, peak_to_trough: 5}"},
+		"steps": {
+			"1 KB", "{shape: steps, steps: [{at: 0 s, rate: 5 MB/s}, {at: 1 s, rate: 7/s}]}",
+			"{shape: steps, steps: [{at: 0 s, rate: 5000/s}, {at: 1 s, rate: 7/s}]}",
+		},
+		"trace": {
+			"1 KB", "{shape: trace, points: [{at: 0 s, rate: 5 MB/s}, {at: 1 s, rate: 10 KB/s}]}",
+			"{shape: trace, points: [{at: 0 s, rate: 5000/s}, {at: 1 s, rate: 10/s}]}",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			with := func(rate string) *scenario.Spec {
+				changed := strings.Replace(small, "record_size: 1 KiB", "record_size: "+c.size, 1)
+				return mustParse(t, strings.Replace(changed, "rate: 10/s", "rate: "+rate, 1))
+			}
+			bytes, records := with(c.bytes), with(c.records)
+			if bytes.SHA256 != records.SHA256 {
+				t.Errorf("%s is %+v, want %+v", c.bytes, bytes.Producers[0].Rate, records.Producers[0].Rate)
+			}
+		})
+	}
+	if got := mustParse(t, small, "producers.app.rate=3 MB/s", "producers.app.record_size=3 KB").Producers[0].Rate.Peak; got != 1000 {
+		t.Errorf("the size that --set gives is not the one that counts: %v/s", got)
+	}
+}
+
+// TestWarningOfRecordsWhereBytesAreMeant: 60M/s of 1 KiB records are 61 GB/s, which three
+// brokers cannot take.
+func TestWarningOfRecordsWhereBytesAreMeant(t *testing.T) {
+	t.Parallel()
+	for set, want := range map[string]string{
+		"producers.app.rate=60M/s": "for bytes write 60 MB/s",
+		"producers.app.rate={shape: diurnal, peak: 5 G/h, peak_to_trough: 5}": "",
+		"producers.app.rate={shape: diurnal, peak: 1G/s, peak_to_trough: 5}":  "for bytes write 1 GB/s",
+		"producers.app.rate=60 MB/s":                                          "",
+		"producers.app.rate=9k/s":                                             "",
+	} {
+		switch warnings := mustParse(t, small, set).Warnings; {
+		case want == "" && len(warnings) > 0, want != "" && (len(warnings) != 1 || !strings.Contains(warnings[0].Message, want)):
+			t.Errorf("--set %s is warned of with %v, want %q", set, warnings, want)
+		}
+	}
+}

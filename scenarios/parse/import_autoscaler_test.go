@@ -1,0 +1,151 @@
+package parse
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// fromFile parses the small scenario with an autoscaler that names a file.
+func fromFile(autoscaler string, source []byte) (*scenario.Spec, []scenario.Problem) {
+	read := func(string) ([]byte, error) { return source, nil }
+	return Scenario("test.yaml", []byte(small), Options{Overrides: []scenario.Override{{Path: "consumers.readers.autoscaler", Value: autoscaler}}, ReadFile: read})
+}
+
+// What somebody runs already means what the language says in its own keys.
+func TestManifestsAsPeopleHaveThem(t *testing.T) {
+	t.Parallel()
+	for file, c := range map[string]struct {
+		beside, own string
+		warnings    []string
+	}{
+		"scaledobject.yaml": {
+			"", "{kind: keda, min: 2, max: 4, lag_threshold: 5000, polling_interval: 10 s, cooldown_period: 2 min, " +
+				"scale_down_stabilization_window: 10 min, scale_down_pods: 1, scale_down_period: 1 min, also: [{metric: cpu, target: 60 %}]}",
+			[]string{
+				"scaledobject.yaml:16:5: the annotation paused-scale-in is not modelled",
+				"scaledobject.yaml:27:3: spec.fallback is not modelled",
+				"scaledobject.yaml:49:7: the trigger's partitionLimitation is not modelled",
+				"scaledobject.yaml:55:14: cpu: 60 % is a share of the processor that a pod requests",
+				"the file counts the lag of topic my-events alone",
+			},
+		},
+		"hpa.yaml":                 {"", "{kind: hpa, metric: lag, target: 5000, min: 2, max: 4}", nil},
+		"hpa-with-deployment.yaml": {"", "{kind: hpa, metric: cpu, target: 70 %, requests: 500m, limits: 1, min: 2, max: 4}", nil},
+		"cloudformation.yaml":      {"", "{kind: target_tracking, metric: cpu, target: 60 %, min: 2, max: 4, scale_out_cooldown: 1 min}", nil},
+		"terraform.tf":             {"", "{kind: target_tracking, metric: lag, target: 5000, min: 2, max: 4, scale_out_cooldown: 1 min}", nil},
+		"scaling-policies.json": {", max: 4", "{kind: target_tracking, metric: total_lag, target: 100k, max: 4, scale_out_cooldown: 1 min}", []string{
+			"another policy of the file is left out", "this cannot settle: the lag of the whole group",
+		}},
+		"target-tracking.json": {", min: 2, max: 4", "{kind: target_tracking, metric: cpu, target: 60 %, min: 2, max: 4, scale_out_cooldown: 1 min, scale_in_cooldown: 15 min}", nil},
+	} {
+		source, err := os.ReadFile(filepath.Join("testdata/autoscalers", file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		spec, problems := fromFile("{from: "+file+c.beside+"}", source)
+		if len(problems) > 0 {
+			t.Errorf("%s: %v", file, problems)
+			continue
+		}
+		if got, want := spec.Groups[0].Autoscaler, autoscaled(t, c.own); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %+v, want %+v", file, got, want)
+		}
+		// What a result keeps of the file means the same.
+		if again, problems := fromFile("{from: "+file+c.beside+"}", []byte(spec.Files[0].Text)); len(problems) > 0 || again.SHA256 != spec.SHA256 {
+			t.Errorf("%s is not the same when it is read again: %v\n%s", file, problems, spec.Files[0].Text)
+		}
+		var said strings.Builder
+		for _, w := range spec.Warnings {
+			said.WriteString(w.Message + "\n")
+		}
+		for _, want := range c.warnings {
+			if !strings.Contains(said.String(), want) {
+				t.Errorf("%s: no warning %q in\n%s", file, want, said.String())
+			}
+		}
+		if len(spec.Warnings) != len(c.warnings) {
+			t.Errorf("%s: %d warnings, want %d:\n%s", file, len(spec.Warnings), len(c.warnings), said.String())
+		}
+	}
+}
+
+// Everything that is wrong with a file is said at once, with its place in the file.
+func TestWrongManifests(t *testing.T) {
+	t.Parallel()
+	const object = "kind: ScaledObject\nspec:\n  triggers:\n  - type: kafka\n    metadata: {lagThreshold: ten}\n  pollingInterval: soon\n  minReplicaCount: 5\n  maxReplicaCount: 3\n"
+	for source, want := range map[string][]string{
+		object: {
+			`x.yaml:5:30: lag_threshold: "ten" is not a number`, `x.yaml:6:20: polling_interval: "soon" is not a duration`,
+			"x.yaml:7:20: min: 5 is more than the max of 3",
+		},
+		"kind: ScaledObject\nspec: {triggers: [{type: cron}]}\n":             {"x.yaml:2:19: the trigger of type cron is not modelled; one of type kafka is"},
+		"kind: ScaledObject\nspec: [\n":                                      {"x.yaml:2:7: this is not YAML"},
+		"kind: ScaledObject\nspec:\n  pollingInterval: {{ .Values.poll }}\n": {"x.yaml:3: this is a template"},
+		"kind: Deployment\nmetadata: {annotations: {by: ScaledObject}}\n":    {"has no ScaledObject, no HorizontalPodAutoscaler and no target tracking policy, but a Deployment"},
+		"kind: ScaledObject\n---\nkind: ScaledObject\n":                      {"x.yaml:3:1: from: the file has 2 autoscalers"},
+		"time,rate\n0,1\n": {"x.yaml has no ScaledObject of KEDA"},
+		`{"TargetValue": 5, "CustomizedMetricSpecification": {"MetricName": "Pending"}}`:   {`"Pending" is no metric that is known here; say what it measures in the scenario, beside from, as in metric: lag`},
+		"kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 4, metrics: [{type: PODS}]}\n": {"Kubernetes has no metrics of type"},
+		"kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 4, metrics: [{type: Pods}]}\n": {"the metric of type Pods has no target"},
+	} {
+		spec, problems := fromFile("{from: x.yaml}", []byte(source))
+		var said strings.Builder
+		for _, p := range problems {
+			said.WriteString(p.Error() + "\n")
+		}
+		if spec != nil || len(problems) != len(want) {
+			t.Errorf("%q: %d problems, want %d:\n%s", source, len(problems), len(want), said.String())
+		}
+		for _, w := range want {
+			if !strings.Contains(said.String(), w) {
+				t.Errorf("%q: no problem %q in\n%s", source, w, said.String())
+			}
+		}
+	}
+}
+
+// A scenario that is parsed without its files is whole, and says what it lacks.
+func TestAnAutoscalerWithoutItsFile(t *testing.T) {
+	t.Parallel()
+	s := mustParse(t, small, "consumers.readers.autoscaler={from: x.yaml, lagThreshold: 5}")
+	if len(s.Unsupported) == 0 || !strings.Contains(s.Unsupported[0].Message, "where files cannot be read") {
+		t.Errorf("%v", s.Unsupported)
+	}
+	accepts := shippedSchemaAccepts(t)
+	for autoscaler, want := range map[string]bool{"{from: x.yaml}": true, "{kind: keda, lagThreshold: 5}": true, "{max: 5}": false} {
+		if err := accepts([]byte(strings.Replace(small, "members: 2,", "autoscaler: "+autoscaler+",", 1))); (err == nil) != want {
+			t.Errorf("%s: the schema says %v", autoscaler, err)
+		}
+	}
+}
+
+func FuzzManifest(f *testing.F) {
+	files, err := filepath.Glob("testdata/autoscalers/*")
+	if err != nil {
+		f.Fatal(err)
+	}
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(source)
+	}
+	f.Add([]byte("kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 3, metrics: [{type: Pods, pods: {metric: {name: records_per_second}, target: {averageValue: 1k}}}]}"))
+	f.Add([]byte("kind: List\nitems: [{kind: ScaledObject, spec: {triggers: [{type: kafka}, {}]}}]"))
+	f.Add([]byte(`{"ScalingPolicies": [{"TargetTrackingConfiguration": {"TargetValue": "x", "CustomizedMetricSpecification": []}}]}`))
+	f.Fuzz(func(t *testing.T, source []byte) {
+		spec, problems := fromFile("{from: x, max: 4}", source)
+		if (spec == nil) == (len(problems) == 0) {
+			t.Fatalf("spec %v with %d problems", spec != nil, len(problems))
+		}
+		if spec != nil {
+			checkSpec(t, spec)
+		}
+	})
+}

@@ -1,0 +1,141 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// TestClustersOfSettings: what the settings of a node say of its cluster means the same as the keys for it, and keys
+// come first.
+func TestClustersOfSettings(t *testing.T) {
+	t.Parallel()
+	const three = "1@a:9093,2@b:9093,3@c:9093"
+	for _, c := range []struct{ cluster, file, same string }{
+		{"brokers: 4, config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 0"},
+		{"brokers: 4, config: {file: x}", "KAFKA_PROCESS_ROLES=controller, broker", "brokers: 4, controllers: 0"},
+		{"brokers: 4, config: {process.roles: 'broker,controller'}", "", "brokers: 4, controllers: 0"},
+		{"brokers: 5, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093", "brokers: 5, controllers: 0, voters: 5"},
+		{"brokers: 5, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three, "brokers: 5, controllers: 0"},
+		{"brokers: 3, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093", "brokers: 3, controllers: 0"},
+		{"brokers: 5, controllers: 0, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093", "brokers: 5, controllers: 0, voters: 5"},
+		{"brokers: 4, config: {file: x}", "process.roles=broker\ncontroller.quorum.voters=" + three, "brokers: 4, controllers: 3"},
+		{"brokers: 4, config: {file: x}", "process.roles=controller\ncontroller.quorum.bootstrap.servers=a:9093,b:9093,c:9093", "brokers: 4, controllers: 3"},
+		{"brokers: 4, controllers: 3, config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 3"},
+		{"brokers: 4, controllers: [{}, {}], config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 2"},
+	} {
+		s, problems := withFiles(inCluster("{"+c.cluster+"}"), map[string]string{"x": c.file})
+		if want := mustParse(t, inCluster("{"+c.same+"}")); len(problems) > 0 || len(s.Warnings) > 0 || s.SHA256 != want.SHA256 {
+			t.Errorf("%s with %q is not %s: %v %+v", c.cluster, c.file, c.same, problems, s)
+		}
+	}
+}
+
+// TestFeatureLevels: a cluster has eligible leader replicas as its features say, in Kafka's words too.
+func TestFeatureLevels(t *testing.T) {
+	t.Parallel()
+	for features, want := range map[string]bool{
+		"{}":                                true,
+		"{metadata.version: 4.0-IV3}":       false,
+		"{metadata.version: 25}":            false,
+		"{metadata.version: 3.0-IV1}":       false,
+		"{metadata.version: 4.1-IV1}":       true,
+		"{metadata.version: 27}":            true,
+		"{eligible_leader_replicas: false}": false,
+		"{eligible.leader.replicas.version: 0, metadata.version: 4.1-IV1}": false,
+		"{eligible.leader.replicas.version: 1, metadata.version: 4.0-IV3}": true,
+	} {
+		if c := mustParse(t, inCluster("{brokers: 3, features: "+features+"}")).Clusters[0]; c.ELR != want {
+			t.Errorf("%s: %t", features, c.ELR)
+		}
+	}
+	if c := mustParse(t, inCluster("{brokers: 3}"), "cluster.features.metadata.version=4.0-IV3").Clusters[0]; c.ELR {
+		t.Error("an override of the metadata.version is not heard")
+	}
+}
+
+// TestWhatSettingsLeaveOpen about a cluster is said before the result.
+func TestWhatSettingsLeaveOpen(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		cluster, file, want string
+		controllers         int
+		session             time.Duration
+	}{
+		{
+			"{brokers: 3, config: {file: x}}", "process.roles=broker\ncontroller.quorum.bootstrap.servers=kafka-controllers:9093",
+			"x:2: controller.quorum.bootstrap.servers does not tell how many controllers there are, and one is simulated", 1, 9 * time.Second,
+		},
+		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181,b:2181,c:2181/kafka", "x:1: a cluster with ZooKeeper is simulated as one with controllers of its own", 3, 18 * time.Second},
+		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000", "broker.session.timeout.ms (6000 ms)", 1, 6 * time.Second},
+		{"{brokers: 3, kafka: 3.7}", "", "Kafka 3.7 is simulated by the rules of 4.0", 1, 9 * time.Second},
+	} {
+		s, problems := withFiles(inCluster(c.cluster), map[string]string{"x": c.file})
+		if len(problems) > 0 || len(s.Warnings) != 1 || !s.Warnings[0].Doubt || !strings.Contains(s.Warnings[0].Message, c.want) {
+			t.Errorf("%q: %v, %+v, want %q", c.file, problems, s, c.want)
+			continue
+		}
+		if cluster := &s.Clusters[0]; cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || cluster.ELR && c.want != "" && cluster.Version == scenario.V40 {
+			t.Errorf("%q: %d controllers, a session of %v", c.file, cluster.Controllers, cluster.Config.SessionTimeout)
+		}
+	}
+}
+
+func TestVersions(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]scenario.Version{"3.3": scenario.V40, "3.9.1": scenario.V40, "4.0": scenario.V40, "4.1.2": scenario.V41, "4.2-IV0": scenario.V42, "4.1.x.kraft": scenario.V41, " 4.3 ": scenario.V43} {
+		if got, err := parseVersion(text); got != want || err != nil {
+			t.Errorf("%q: %v, %v", text, got, err)
+		}
+	}
+	for text, want := range map[string]string{
+		"2.8": "is older than 3.3", "3.2.0": "is older than 3.3", "3.10": "is not a version of Kafka", "4": "is not a version of Kafka",
+		"latest": "is not a version of Kafka", "4.4": "is not known; write one of 4.0", "5.0": "is not known", "4.99999999999999999999": "is not a version",
+	} {
+		if _, err := parseVersion(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %s", text, err, want)
+		}
+	}
+}
+
+// TestKeysBesideAManifest come first, whatever follows from it.
+func TestKeysBesideAManifest(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"x": "kind: KafkaNodePool\nspec: {replicas: 5, roles: [broker, controller]}\n"}
+	for beside, same := range map[string]string{
+		"controllers: 3":            "brokers: 5, controllers: 3",
+		"brokers: 3":                "brokers: 3, controllers: 0",
+		"voters: 1, controllers: 0": "brokers: 5, controllers: 0, voters: 1",
+	} {
+		s, problems := withFiles(inCluster("{from: x, "+beside+"}"), files)
+		if want := mustParse(t, inCluster("{"+same+"}")); len(problems) > 0 || s.SHA256 != want.SHA256 {
+			t.Errorf("%s is not %s: %v", beside, same, problems)
+		}
+	}
+}
+
+func TestWrongVoters(t *testing.T) {
+	t.Parallel()
+	for cluster, want := range map[string]string{
+		"{brokers: 3, voters: 3}":                 "voters is how many brokers are controllers too; write controllers: 0 beside it",
+		"{brokers: 3, controllers: 0, voters: 5}": "voters: 5 are more than the 3 brokers",
+	} {
+		_, problems := Scenario("test.yaml", []byte(inCluster(cluster)), Options{})
+		only(t, problems, want)
+	}
+}
+
+// only checks that there is one problem and that it reads like this.
+func only(t *testing.T, problems []scenario.Problem, want string) {
+	t.Helper()
+	switch {
+	case want == "" && len(problems) > 0:
+		t.Errorf("unexpected problem: %s", problems[0].Message)
+	case want != "" && len(problems) != 1:
+		t.Errorf("%d problems %v, want one: %s", len(problems), problems, want)
+	case want != "" && problems[0].Message != want:
+		t.Errorf("problem: %s\nwant:    %s", problems[0].Message, want)
+	}
+}

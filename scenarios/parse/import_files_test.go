@@ -1,0 +1,241 @@
+package parse
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A Spec can be read again when the files that it was read from are gone.
+func TestAScenarioKeepsWhatItRead(t *testing.T) {
+	t.Parallel()
+	const source = `scenario: files
+duration: 1 min
+cluster: {from: settings/kafka.yaml, hardware: machine.yaml, config: {file: settings/server.properties, log.roll.hours: 3}}
+topics: [{from: settings/topics.yaml}]
+producers:
+  - {name: shop, topic: orders, rate: {shape: trace, file: day.csv}, record_size: 1 KiB, config: {file: settings/producer.properties}}
+consumers:
+  - {group: billing, topics: [orders], autoscaler: {from: autoscalers/scaledobject.yaml}, processing: {time: 1 ms}, config: {file: settings/consumer.properties}}
+  - {group: audit, topics: [orders], autoscaler: {from: autoscalers/hpa.yaml}, processing: {time: 1 ms}}
+  - {group: search, topics: [orders], autoscaler: {from: autoscalers/target-tracking.json, min: 2, max: 4}, processing: {time: 1 ms}}
+`
+	read := func(name string) ([]byte, error) {
+		switch name {
+		case "day.csv":
+			return []byte("time;rate\r\n0;10\r\n30;20\r\n"), nil
+		case "machine.yaml":
+			return []byte("profile: container\ncores: 3\n"), nil
+		}
+		return os.ReadFile(filepath.Join("testdata", name))
+	}
+	spec := mustParseFiles(t, source, read, "topics.orders.config.min.insync.replicas=1")
+	again, problems := Scenario("again.yaml", []byte(spec.Text), Options{Overrides: spec.Overrides, ReadFile: ReadFiles(spec.Files)})
+	if len(problems) > 0 || again.SHA256 != spec.SHA256 {
+		t.Fatalf("it means something else: %v", problems)
+	}
+	texts := make(map[string]string)
+	for i, f := range spec.Files {
+		texts[f.Name] = f.Text
+		if f != again.Files[i] {
+			t.Errorf("%s is kept as\n%s\nand then as\n%s", f.Name, f.Text, again.Files[i].Text)
+		}
+		if strings.Contains(f.Text, "swordfish") {
+			t.Errorf("%s has a password:\n%s", f.Name, f.Text)
+		}
+	}
+	if len(texts) != 10 {
+		t.Errorf("%d files are kept, want 10", len(texts))
+	}
+	for name, want := range map[string]string{
+		"settings/consumer.properties": `auto.commit.interval.ms=5000
+auto.offset.reset=earliest
+enable.auto.commit=true
+fetch.max.bytes=52428800
+fetch.max.wait.ms=500
+fetch.min.bytes=1
+heartbeat.interval.ms=10000
+isolation.level=read_uncommitted
+max.partition.fetch.bytes=1048576
+max.poll.interval.ms=300000
+max.poll.records=500
+partition.assignment.strategy=org.apache.kafka.clients.consumer.CooperativeStickyAssignor
+request.timeout.ms=40000
+retry.backoff.max.ms=1000
+retry.backoff.ms=100
+session.timeout.ms=30000
+`,
+		"settings/topics.yaml": `kind: KafkaTopic
+metadata:
+  labels:
+    strimzi.io/cluster: orders
+  name: orders
+spec:
+  config:
+    retention.ms: 604800000
+    segment.bytes: 1073741824
+  partitions: 12
+  replicas: 3
+---
+kind: KafkaTopic
+metadata:
+  labels:
+    strimzi.io/cluster: orders
+  name: customers-by-id
+spec:
+  topicName: customers_by_id
+  config:
+    cleanup.policy: compact
+---
+kind: KafkaTopic
+metadata:
+  labels:
+    strimzi.io/cluster: orders
+  name: consumer-offsets---84e7a678d08f4bd226872e5cdd4eb527fadc1c6a
+spec:
+  topicName: __consumer_offsets
+  partitions: 50
+  replicas: 3
+`,
+		"machine.yaml": "profile: container\ncores: 3\n",
+		"day.csv":      "time;rate\n0;10\n30;20\n",
+	} {
+		if texts[name] != want {
+			t.Errorf("%s is kept as\n%s\nwant\n%s", name, texts[name], want)
+		}
+	}
+}
+
+// Earlier releases kept Spring's settings in Spring's words, and took its listeners for Kafka's
+// consumers.
+func TestKeptSettingsOfSpringMeanWhatTheyMeant(t *testing.T) {
+	t.Parallel()
+	source := strings.Replace(small, "members: 2,", "members: 2, config: {file: app.properties},", 1)
+	kept := []scenario.File{{Name: "app.properties", Text: "spring.kafka.consumer.max-poll-records=50\n"}}
+	s := mustParseFiles(t, source, ReadFiles(kept))
+	if g := &s.Groups[0]; g.Config.MaxPollRecords != 50 || g.Commit != scenario.CommitAfterProcessing {
+		t.Errorf("the group is %+v", g)
+	}
+}
+
+// What a cluster runs under Strimzi is read with its topics, and keys beside from come first.
+func TestStrimzi(t *testing.T) {
+	t.Parallel()
+	const source = `scenario: strimzi
+duration: 1 min
+cluster: {from: kafka.yaml}
+topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
+`
+	s := mustParseFiles(t, source, settingsFiles, "topics.orders.partitions=24", "cluster.config.min.insync.replicas=1")
+	c := &s.Clusters[0]
+	if c.Version != scenario.V41 || len(c.Brokers) != 4 || c.Controllers != 3 || c.Brokers[1].Rack != "eu-1a" || c.Brokers[2].Rack != "eu-1b" {
+		t.Errorf("cluster %+v", c)
+	}
+	if len(s.Topics) != 2 {
+		t.Fatalf("topics %+v", s.Topics)
+	}
+	orders, customers := &s.Topics[0], &s.Topics[1]
+	if orders.Name != "orders" || orders.Partitions != 24 || orders.ReplicationFactor != 3 || orders.Config.MinInsyncReplicas != 1 || orders.Config.SegmentTime.Seconds() != 1 {
+		t.Errorf("topic %+v", orders)
+	}
+	if customers.Name != "customers_by_id" || customers.Partitions != 1 || customers.ReplicationFactor != 3 || customers.Config.RetentionTime != scenario.Forever {
+		t.Errorf("topic %+v", customers)
+	}
+	var said []string
+	for _, w := range s.Warnings {
+		said = append(said, w.Error())
+	}
+	want := []string{
+		"test.yaml: 1 setting does not affect the results: ssl.cipher.suites",
+		"test.yaml:3:17: kafka.yaml: not modelled, and left out: spec.kafka.quotas",
+		"test.yaml:3:17: kafka.yaml:26:13: if rack eu-1a is lost, 2 of 3 controllers go with it, and no leader is elected until it is back; " +
+			"let one stand in a third rack, as in controllers: [{rack: eu-1a}, {rack: eu-1b}, {rack: third}]",
+		"test.yaml:4:17: topics.yaml:18:63: log compaction is not modelled (cleanup.policy=compact), so topic customers_by_id keeps every version of each key. " +
+			"Disk usage, re-replication time and the backlog of a consumer that is far behind are overestimated",
+		"test.yaml:4:17: topics.yaml:18:72: min.cleanable.dirty.ratio=0.1 is not modelled. Compacted topics keep every record in the simulation. " +
+			"In Kafka these settings determine how much of them stays on the disk",
+	}
+	if strings.Join(said, "\n") != strings.Join(want, "\n") {
+		t.Errorf("warnings:\n%s\nwant:\n%s", strings.Join(said, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+func TestManifestsThatDoNotDo(t *testing.T) {
+	t.Parallel()
+	const pool = "kind: KafkaNodePool\nspec: {replicas: 3, roles: [controller, broker]}\n"
+	const spread = "kind: Kafka\nspec: {kafka: {rack: {topologyKey: zone}}}\n---\nkind: KafkaNodePool\nspec: {replicas: 3, roles: [broker], " +
+		"template: {pod: {topologySpreadConstraints: [{topologyKey: zone, minDomains: 3}]}}}\n"
+	s, problems := withFiles(strings.Replace(small, "{brokers: 3, racks: [east, west, north]}", "{from: x.yaml}", 1), map[string]string{"x.yaml": spread})
+	if len(problems) > 0 || len(s.Clusters[0].Racks()) != 3 {
+		t.Errorf("brokers that are spread over three zones: %v", problems)
+	}
+	for _, c := range []struct{ cluster, file, want string }{
+		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: 4.1.0}}\n", "from: the file does not say how many brokers there are"},
+		{"{from: x.yaml}", "kind: Deployment\n", "from: x.yaml has no Kafka and no KafkaNodePool, but a Deployment"},
+		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: {{ .Values.kafka }}}}\n", "x.yaml:2: this is a template"},
+		{"{from: x.yaml}", "kind: Kafka\n---\nkind: Kafka\n", "x.yaml:3:1: from: the file has a second Kafka"},
+		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: 3.1.0}}\n---\n" + pool, `x.yaml:2:25: kafka: "3.1.0" is older than 3.3`},
+		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {config: {min.insync.replicas: two}}}\n---\n" + pool, "x.yaml:2:25: min.insync.replicas:"},
+		{"{from: x.yaml, kafka: 4.3}", "kind: Kafka\nspec: {kafka: {version: 3.1.0}}\n---\n" + pool, ""},
+		{"{from: x.yaml}", "kind: Kafka\nmetadata: {name: shop}\n---\nkind: KafkaNodePool\nmetadata: {labels: {strimzi.io/cluster: lab}}\nspec: {replicas: 3, roles: [broker]}\n", "no KafkaNodePool belongs to the Kafka shop by its label strimzi.io/cluster; they are of lab"},
+		{"{from: x.yaml}", "kind: KafkaNodePool\nspec: {replicas: 3.0, roles: [broker]}\n", "x.yaml:2:18: replicas: 3.0 is not a whole number"},
+		{"{from: x.yaml, brokers: 5}", "kind: Kafka\nspec: {kafka: {version: 4.1.0}}\n", ""},
+		{"{from: y.yaml}", "", "from: there is no y.yaml"},
+	} {
+		_, problems := withFiles(strings.Replace(small, "{brokers: 3, racks: [east, west, north]}", c.cluster, 1), map[string]string{"x.yaml": c.file})
+		switch {
+		case c.want == "" && len(problems) > 0, c.want != "" && (len(problems) != 1 || !strings.Contains(problems[0].Message, c.want)):
+			t.Errorf("%s with %q: %v, want %q", c.cluster, c.file, problems, c.want)
+		}
+	}
+}
+
+// Whatever is in a file, it is read or refused, and what is kept of it means the same.
+func FuzzFilesOfSettings(f *testing.F) {
+	effort.Slow(f)
+	for _, name := range []string{"server.properties", "producer.properties", "consumer.properties", "kafka.yaml", "topics.yaml"} {
+		source, err := settingsFiles(name)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(source)
+	}
+	for _, framework := range []string{"spring-boot", "spring-cloud-stream", "quarkus", "connect", "applications", "containers"} {
+		archive, err := txtar.ParseFile("testdata/frameworks/" + framework + ".txtar")
+		if err != nil {
+			f.Fatal(err)
+		}
+		for _, file := range archive.Files[:len(archive.Files)-1] {
+			f.Add(file.Data)
+		}
+	}
+	f.Add([]byte("kind: List\nitems: [{kind: Kafka, spec: {kafka: {replicas: 3}}}, {kind: KafkaTopic}, {kind: KafkaNodePool, spec: []}]"))
+	f.Add([]byte("a\\\n\\u00\nacks=\\\\all\n\\"))
+	f.Fuzz(func(t *testing.T, source []byte) {
+		for _, text := range []string{
+			clusterWith("file: x"),
+			strings.Replace(small, "rate: 10/s,", "rate: 10/s, config: {file: x},", 1),
+			strings.Replace(small, "members: 2,", "members: 2, config: {file: x},", 1),
+			strings.Replace(small, "{brokers: 3,", "{from: x,", 1),
+			strings.Replace(small, "topics:\n", "topics:\n  - {from: x}\n", 1),
+		} {
+			spec, problems := Scenario("fuzz.yaml", []byte(text), Options{ReadFile: func(string) ([]byte, error) { return source, nil }})
+			if (spec == nil) == (len(problems) == 0) {
+				t.Fatalf("spec %v with %d problems", spec != nil, len(problems))
+			}
+			if spec == nil {
+				continue
+			}
+			checkSpec(t, spec)
+			if again, problems := Scenario("again.yaml", []byte(text), Options{ReadFile: ReadFiles(spec.Files)}); len(problems) > 0 || again.SHA256 != spec.SHA256 {
+				t.Errorf("what is kept means something else: %v\n%s", problems, spec.Files[0].Text)
+			}
+		}
+	})
+}

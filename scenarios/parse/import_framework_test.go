@@ -1,0 +1,107 @@
+package parse
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Files as applications have them, by framework, and what they mean: in testdata/frameworks, where
+// the last part of each archive is written anew with GOLDEN=update. Then read it against the
+// framework's documentation.
+func TestFilesOfFrameworks(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	tellArchives(t, "frameworks", func(t *testing.T, file txtar.File) string {
+		t.Helper()
+		files := map[string]string{file.Name: string(file.Data)}
+		if strings.HasPrefix(file.Name, "broker/") {
+			return meaning(t, "cluster: {brokers: 3, config: {file: "+file.Name+"}}\n", files)
+		}
+		return meaning(t, "cluster: {brokers: 3}\nproducers: [{name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, config: {file: "+file.Name+"}}]\n", files) +
+			meaning(t, "cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, config: {file: "+file.Name+"}}]\n", files)
+	})
+}
+
+// tellArchives holds what files mean against the last part of the archives that they are in.
+func tellArchives(t *testing.T, folder string, tell func(*testing.T, txtar.File) string) {
+	t.Helper()
+	archives, err := filepath.Glob("testdata/" + folder + "/*.txtar")
+	if err != nil || len(archives) == 0 {
+		t.Fatal("there are none: ", err)
+	}
+	for _, path := range archives {
+		t.Run(strings.TrimSuffix(filepath.Base(path), ".txtar"), func(t *testing.T) {
+			t.Parallel()
+			archive, err := txtar.ParseFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			last := &archive.Files[len(archive.Files)-1]
+			var got strings.Builder
+			for _, file := range archive.Files[:len(archive.Files)-1] {
+				got.WriteString(file.Name + "\n" + tell(t, file))
+			}
+			if string(last.Data) == got.String() {
+				return
+			}
+			last.Data = []byte(got.String())
+			if os.Getenv("GOLDEN") != "update" {
+				t.Errorf("they mean\n%s", got.String())
+			} else if err := os.WriteFile(path, txtar.Format(archive), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+}
+
+// meaning is what a scenario takes from its file, and what it says of it. What is kept of the file
+// means the same.
+func meaning(t *testing.T, config string, files map[string]string) string {
+	t.Helper()
+	source := "scenario: frameworks\nduration: 1 min\ntopics: [{name: orders, partitions: 4, replication_factor: 3}]\n" + config
+	s, problems := withFiles(source, files)
+	if len(problems) > 0 && strings.Contains(problems[0].Message, "members is missing") {
+		source = strings.Replace(source, "processing:", "members: 2, processing:", 1)
+		s, problems = withFiles(source, files)
+	}
+	var out strings.Builder
+	for _, p := range problems {
+		fmt.Fprintf(&out, "  error: %s\n", p.Message)
+	}
+	if len(problems) > 0 {
+		return out.String()
+	}
+	say := func(what string, settings []scenario.Setting) {
+		out.WriteString("  " + what)
+		for _, s := range settings {
+			out.WriteString(" " + s.Name + "=" + s.Value)
+		}
+		out.WriteString("\n")
+	}
+	for i := range s.Producers {
+		say("producer", s.Producers[i].Settings)
+	}
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		say(fmt.Sprintf("consumer members=%d commit=%d", g.Members, g.Commit), g.Settings)
+	}
+	if len(s.Producers)+len(s.Groups) == 0 {
+		say("broker", s.Clusters[0].Settings)
+	}
+	for _, w := range s.Warnings {
+		fmt.Fprintf(&out, "  %s%s\n", map[bool]string{true: "first: "}[w.Doubt], w.Message)
+	}
+	again, problems := Scenario("again.yaml", []byte(source), Options{ReadFile: ReadFiles(s.Files)})
+	if len(problems) > 0 || again.SHA256 != s.SHA256 {
+		t.Errorf("what is kept means something else: %v\n%+v", problems, s.Files)
+	}
+	return out.String()
+}

@@ -1,0 +1,356 @@
+package parse
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// own is a scenario whose settings stand in files.
+const own = `scenario: own
+duration: 1 min
+cluster: {brokers: 3, config: {file: server.properties, log.retention.hours: 48}}
+topics: [{name: orders}]
+producers:
+  - {name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, config: {file: producer.properties, linger.ms: 5}}
+consumers:
+  - {group: billing, topics: [orders], members: 2, processing: {time: 1 ms}, config: {file: consumer.properties}}
+`
+
+// settingsFiles reads the files of testdata/settings.
+func settingsFiles(name string) ([]byte, error) {
+	return os.ReadFile(filepath.Join("testdata/settings", name))
+}
+
+// withFiles parses a scenario whose files are these.
+func withFiles(source string, files map[string]string, set ...scenario.Override) (*scenario.Spec, []scenario.Problem) {
+	return Scenario("test.yaml", []byte(source), Options{Overrides: set, ReadFile: func(name string) ([]byte, error) {
+		if text, there := files[name]; there {
+			return []byte(text), nil
+		}
+		return nil, fmt.Errorf("there is no %s", name)
+	}})
+}
+
+func mustParseFiles(t *testing.T, source string, read ReadFile, set ...string) *scenario.Spec {
+	t.Helper()
+	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: overrides(t, set...), ReadFile: read})
+	if len(problems) > 0 {
+		t.Fatalf("Scenario finds problems:\n%s", RenderProblems([]byte(source), problems))
+	}
+	return spec
+}
+
+// What somebody's cluster and clients run with can be pointed at: what counts is taken, and one
+// line names the rest.
+func TestSettingsFromFiles(t *testing.T) {
+	t.Parallel()
+	s := mustParseFiles(t, own, settingsFiles)
+	topic := &s.Topics[0]
+	if topic.Partitions != 4 || topic.ReplicationFactor != 3 || topic.Config.MinInsyncReplicas != 2 || topic.Config.FlushTime != time.Second {
+		t.Errorf("the topic does not have the cluster's defaults: %+v", topic)
+	}
+	if topic.Config.RetentionTime != 48*time.Hour {
+		t.Errorf("retention is %v; the scenario's own 48 hours come first", topic.Config.RetentionTime)
+	}
+	if p := &s.Producers[0].Config; p.Linger != 5*time.Millisecond || !p.Transactional || p.CompressionRatio == 1 {
+		t.Errorf("producer %+v", p)
+	}
+	if g := &s.Groups[0]; g.Protocol != scenario.Cooperative || g.Config.SessionTimeout != 30*time.Second || g.Commit != scenario.CommitAfterProcessing {
+		t.Errorf("group %+v", g)
+	}
+	var idle []string
+	for _, w := range s.Warnings {
+		if strings.Contains(w.Message, "not affect the results") {
+			idle = append(idle, w.Error())
+		}
+	}
+	const want = "test.yaml: 22 settings do not affect the results: node.id, listeners, " +
+		"inter.broker.listener.name, advertised.listeners, controller.listener.names, listener.security.protocol.map, " +
+		"share.coordinator.state.topic.replication.factor, share.coordinator.state.topic.min.isr, inter.broker.protocol.version, " +
+		"listener.name.external.ssl.keystore.password, sasl.*, cruise.control.metrics.topic, …"
+	if len(idle) != 1 || idle[0] != want {
+		t.Errorf("warnings %q, want %q", idle, want)
+	}
+}
+
+// The same settings pasted into config: maps mean the same.
+func TestSettingsFromFilesArePasted(t *testing.T) {
+	t.Parallel()
+	pasted := own
+	for _, file := range []string{"server.properties", "producer.properties", "consumer.properties"} {
+		source, err := settingsFiles(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		properties, err := readProperties(source)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var entries []string
+		for _, p := range properties {
+			if !strings.Contains(own, p.name+":") && !kafkaconfig.IsRemoved(p.name) {
+				entries = append(entries, fmt.Sprintf("%s: %q", p.name, p.value))
+			}
+		}
+		pasted = strings.Replace(pasted, "file: "+file, strings.Join(entries, ", "), 1)
+	}
+	if a, b := mustParseFiles(t, own, settingsFiles), mustParse(t, pasted); a.SHA256 != b.SHA256 {
+		t.Error(cmp.Diff(a, b))
+	}
+}
+
+func TestPropertiesAsPeopleSaveThem(t *testing.T) {
+	t.Parallel()
+	want := []property{{"acks", "all", 2}, {"linger.ms", "5", 3}, {"client.id", "a = b: é", 5}}
+	const text = "# a comment\n  acks=all\nlinger.ms : 5\n! another \\\nclient.id a = b\\: é\n"
+	inUTF16 := "\xff\xfe"
+	for _, c := range text {
+		inUTF16 += string([]byte{byte(c), 0})
+	}
+	for name, source := range map[string]string{
+		"UTF-8":                   text,
+		"Windows":                 strings.ReplaceAll(text, "\n", "\r\n"),
+		"with a mark":             "\xef\xbb\xbf" + text,
+		"UTF-16":                  inUTF16,
+		"Latin-1":                 strings.ReplaceAll(text, "é", "\xe9"),
+		"escaped":                 strings.ReplaceAll(text, "é", `\u00e9`),
+		"escapes in names":        "\nacks=all\nlinger\\.ms=5\n\nclient\\.id=a = b: é",
+		"continued":               "\nacks=a\\\n", // the next line goes on, see below
+		"tabs, and blanks behind": "\nacks\tall  \nlinger.ms\t=\t5\t\n\nclient.id\ta = b: é ",
+	} {
+		expected := want
+		if name == "continued" {
+			source += "    ll\nlinger.ms=\\\n5"
+			expected = []property{{"acks", "all", 2}, {"linger.ms", "5", 4}}
+		}
+		if got, err := readProperties([]byte(source)); err != nil || !slices.Equal(got, expected) {
+			t.Errorf("%s: %+v, %v; want %+v", name, got, err, expected)
+		}
+	}
+	twice, err := readProperties([]byte("acks=0\nlinger.ms=1\nacks=all"))
+	if err != nil || !slices.Equal(twice, []property{{"linger.ms", "1", 2}, {"acks", "all", 3}}) {
+		t.Errorf("of a setting that is there twice Kafka takes the last: %+v, %v", twice, err)
+	}
+	if got := writeProperties(map[string]string{"b": `c:\d`, "a": "1\n2"}); got != "a=1\\n2\nb=c:\\\\d\n" {
+		t.Errorf("written as %q", got)
+	}
+}
+
+// An application's file may have more in it than one client's settings, under names of its own.
+func TestSettingsOfFrameworks(t *testing.T) {
+	t.Parallel()
+	const clients = `scenario: clients
+duration: 1 min
+cluster: {brokers: 3, config: {file: broker.env}}
+topics: [{name: orders, partitions: 1, replication_factor: 3}]
+producers: [{name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, config: {file: app.properties}}]
+consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 1 ms}, config: {file: app.properties}}]
+`
+	const env = "KAFKA_LOG_RETENTION_HOURS=24\nKAFKA_ADVERTISED_LISTENERS=PLAINTEXT://a:9092\n"
+	for name, app := range map[string]string{
+		"clients of one application": "request.timeout.ms=20000\nproducer.acks=1\nproducer.batch.size=32768\nconsumer.heartbeat.interval.ms=2000\nadmin.retries=1",
+		"Spring Boot": "spring.application.name=shop\nspring.kafka.bootstrap-servers=a:9092\nspring.kafka.properties.request.timeout.ms=20000\nspring.kafka.producer.acks=1\n" +
+			"spring.kafka.producer.batch-size=32KB\nspring.kafka.consumer.heartbeat-interval=2s\nspring.kafka.consumer.properties.fetch.min.bytes=1\nserver.port=8080",
+	} {
+		files := map[string]string{"broker.env": env, "app.properties": app}
+		s, problems := withFiles(clients, files)
+		if len(problems) > 0 {
+			t.Errorf("%s: %v", name, problems)
+			continue
+		}
+		p, g := &s.Producers[0].Config, &s.Groups[0].Config
+		if p.Acks != scenario.AcksLeader || p.BatchSize != 32*unit.KiB || p.RequestTimeout != 20*time.Second || g.HeartbeatInterval != 2*time.Second || g.RequestTimeout != 20*time.Second {
+			t.Errorf("%s: producer %+v, group %+v", name, p, g)
+		}
+		if s.Topics[0].Config.RetentionTime != 24*time.Hour {
+			t.Errorf("the environment of a broker is not read: %v", s.Topics[0].Config.RetentionTime)
+		}
+		if again, problems := Scenario("again.yaml", []byte(clients), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || again.SHA256 != s.SHA256 {
+			t.Errorf("%s: what is kept means something else: %v, %+v", name, problems, s.Files)
+		}
+	}
+}
+
+// A scenario may say something else than a framework does by itself.
+func TestKeysComeBeforeAFramework(t *testing.T) {
+	t.Parallel()
+	for file, app := range map[string]string{
+		"spring.properties":  "spring.kafka.consumer.max-poll-records=20\nspring.kafka.listener.concurrency=7",
+		"streams.properties": "application.id=billing\nnum.stream.threads=7\nmax.poll.records=20",
+		"quarkus.properties": "mp.messaging.incoming.in.max.poll.records=20\nmp.messaging.incoming.in.session.timeout.ms=20000\nmp.messaging.incoming.in.partitions=7",
+	} {
+		for protocol, want := range map[string]scenario.Protocol{"eager": scenario.Eager, "cooperative": scenario.Cooperative, "consumer": scenario.ConsumerProtocol} {
+			keys := "members: 2, protocol: " + protocol + ", commit: after_processing, config: {file: " + file + "},"
+			s, problems := withFiles(strings.Replace(small, "members: 2,", keys, 1), map[string]string{file: app})
+			if len(problems) > 0 {
+				t.Errorf("%s: %v", file, problems)
+			} else if g := &s.Groups[0]; g.Members != 2 || g.Protocol != want || g.Commit != scenario.CommitAfterProcessing || g.Config.MaxPollRecords != 20 {
+				t.Errorf("%s: the group is %+v", file, g)
+			}
+		}
+		goClient := strings.Replace(small, "members: 2,", "members: 2, client: franz-go, config: {file: "+file+"},", 1)
+		if _, problems := withFiles(goClient, map[string]string{file: app}); len(problems) > 0 {
+			t.Errorf("%s for franz-go: %v", file, problems)
+		}
+	}
+}
+
+// clusterWith is the small scenario with a config of its cluster, on line 3.
+func clusterWith(config string) string {
+	return strings.Replace(small, "{brokers: 3,", "{config: {"+config+"}, brokers: 3,", 1)
+}
+
+// A mistake in a file is told with the line of the file, and what counts is never left out.
+func TestMistakesInFilesOfSettings(t *testing.T) {
+	t.Parallel()
+	for file, want := range map[string]string{
+		"\nmin.insync.replicas=two": `test.yaml:3:26: server.properties:2: min.insync.replicas: "two" is not a whole number; Kafka takes plain numbers without units here`,
+		"min.insync.replica=2":      `server.properties:1: unknown setting "min.insync.replica"; the nearest known is min.insync.replicas`,
+		"linger.ms=5":               "server.properties:1: linger.ms is a producer setting; it belongs in a producer's config",
+		"compression.type=zstd": "server.properties:1: compression.type is not modelled: brokers compress every batch again, " +
+			"which costs them time and changes the size of what they store; write compression.type: producer to go on without",
+		lines(10_000, "a%d=1\n"): "file: server.properties, line 501: more than 500 settings",
+	} {
+		_, problems := withFiles(clusterWith("file: server.properties"), map[string]string{"server.properties": file})
+		if len(problems) != 1 || !strings.Contains(problems[0].Error(), want) {
+			t.Errorf("%.40q: %v\nwant %s", file, problems, want)
+		}
+	}
+	if _, problems := withFiles(clusterWith("file: server.properties, compression.type: producer"), map[string]string{"server.properties": "compression.type=zstd"}); len(problems) > 0 {
+		t.Errorf("a setting beside file does not come first: %v", problems)
+	}
+	if _, problems := Scenario("test.yaml", []byte(clusterWith("fetch.max.bytes: 104857600")), Options{}); len(problems) > 0 {
+		t.Errorf("a limit that nothing reaches is refused: %v", problems)
+	}
+	if _, problems := withFiles(clusterWith("file: other.properties"), nil); len(problems) != 1 || !strings.Contains(problems[0].Message, "file: there is no other.properties") {
+		t.Errorf("a file that is not there: %v", problems)
+	}
+	if _, problems := Scenario("stdin", []byte(clusterWith("file: x")), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot be read where the scenario has no place of its own") {
+		t.Errorf("a scenario without a place: %v", problems)
+	}
+}
+
+// What stands beside a file counts, in whatever unit the file has it.
+func TestSettingsBesideAFileReplaceTheirSynonyms(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		file, beside string
+		want         func(*scenario.TopicConfig) time.Duration
+	}{
+		{"log.retention.ms=604800000", "log.retention.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
+		{"log.retention.ms=604800000", "log.retention.minutes: 60", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
+		{"log.retention.minutes=30\nlog.retention.hours=5", "log.retention.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
+		{"log.retention.hours=5", "log.retention.ms: 3600000", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
+		{"log.roll.ms=60000", "log.roll.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.SegmentTime }},
+		{"log.flush.interval.ms=60000", "log.flush.scheduler.interval.ms: 3600000", func(c *scenario.TopicConfig) time.Duration { return c.FlushTime }},
+	} {
+		s, problems := withFiles(clusterWith("file: x, "+c.beside), map[string]string{"x": c.file})
+		if len(problems) > 0 {
+			t.Errorf("%s: %v", c.beside, problems)
+		} else if got := c.want(&s.Topics[0].Config); got != time.Hour {
+			t.Errorf("%s beside %q means %v", c.beside, c.file, got)
+		}
+	}
+	s, problems := withFiles(clusterWith("file: x"), map[string]string{"x": "log.retention.hours=1\nlog.retention.minutes=30"})
+	if len(problems) > 0 || s.Topics[0].Config.RetentionTime != 30*time.Minute {
+		t.Errorf("within a file the finest unit counts: %v", problems)
+	}
+}
+
+func TestSettingsOfOtherClients(t *testing.T) {
+	t.Parallel()
+	const pasted = "request.required.acks: all, socket.keepalive.enable: true, log.connection.close: false"
+	_, problems := Scenario("test.yaml", []byte(strings.Replace(small, "rate: 10/s,", "rate: 10/s, config: {"+pasted+"},", 1)), Options{})
+	only(t, problems, "librdkafka's request.required.acks is Kafka's acks")
+}
+
+// A group's protocol and commits follow from its settings where the scenario does not say them.
+func TestKeysThatFollowFromSettings(t *testing.T) {
+	t.Parallel()
+	for config, want := range map[string]struct {
+		protocol scenario.Protocol
+		commit   scenario.CommitMode
+	}{
+		"": {scenario.Eager, scenario.CommitAfterProcessing},
+		"partition.assignment.strategy: cooperative-sticky":         {scenario.Cooperative, scenario.CommitAfterProcessing},
+		"partition.assignment.strategy: 'range,cooperative-sticky'": {scenario.Eager, scenario.CommitAfterProcessing},
+		"group.protocol: classic, enable.auto.commit: true":         {scenario.Eager, scenario.CommitAfterProcessing},
+		"group.protocol: consumer, enable.auto.commit: false":       {scenario.ConsumerProtocol, scenario.CommitAfterEachPoll},
+	} {
+		s := mustParse(t, strings.Replace(small, "members: 2,", "members: 2, config: {"+config+"},", 1))
+		if g := &s.Groups[0]; g.Protocol != want.protocol || g.Commit != want.commit {
+			t.Errorf("%q: protocol %v, commit %v", config, g.Protocol, g.Commit)
+		}
+	}
+	inFile := strings.Replace(small, "members: 2,", "members: 2, protocol: cooperative, config: {file: x},", 1)
+	if s, problems := withFiles(inFile, map[string]string{"x": "group.protocol=consumer"}); len(problems) > 0 || s.Groups[0].Protocol != scenario.Cooperative {
+		t.Errorf("a group's own protocol does not come before that of a file: %v", problems)
+	}
+	for keys, want := range map[string]string{
+		"protocol: eager, config: {partition.assignment.strategy: cooperative-sticky}": "makes the group cooperative, and its protocol is eager",
+		"protocol: eager, config: {group.protocol: consumer}":                          `group.protocol is "consumer", and protocol: says "eager"; write group.protocol: classic`,
+		"commit: after_processing, config: {enable.auto.commit: false}":                "enable.auto.commit is false, and commit: after_processing is what members do where it is true",
+	} {
+		_, problems := Scenario("test.yaml", []byte(strings.Replace(small, "members: 2,", "members: 2, "+keys+",", 1)), Options{})
+		if len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
+			t.Errorf("%s: %v", keys, problems)
+		}
+	}
+}
+
+// What is left out of the hash at its default is in it at any other value, 0 included.
+func TestAZeroIsNotADefault(t *testing.T) {
+	t.Parallel()
+	usual := mustParse(t, small).SHA256
+	for _, set := range []string{"topics.0.config.flush.ms=0", "producers.0.config.socket.connection.setup.timeout.ms=0", "topics.0.config.max.message.bytes=0"} {
+		if mustParse(t, small, set).SHA256 == usual {
+			t.Errorf("%s means what a scenario without it means", set)
+		}
+	}
+}
+
+func TestSettingsAreKeptAsWrittenAndStayOutOfTheHash(t *testing.T) {
+	t.Parallel()
+	const plain = `scenario: settings
+duration: 1 s
+cluster: {brokers: 1}
+topics: [{name: events, partitions: 1, replication_factor: 1}]
+`
+	const withDefaults = `scenario: settings
+duration: 1 s
+cluster: {brokers: 1, config: {broker.session.timeout.ms: "9000", log.flush.interval.messages: 9223372036854775807}}
+topics: [{name: events, partitions: 1, replication_factor: 1, config: {min.insync.replicas: 1}}]
+`
+	without, problems := Scenario("settings.yaml", []byte(plain), Options{})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	with, problems := Scenario("settings.yaml", []byte(withDefaults), Options{})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	positions := cmpopts.IgnoreFields(scenario.Setting{}, "Line", "Column", "ValueLine", "ValueColumn")
+	want := []scenario.Setting{{Name: "broker.session.timeout.ms", Value: "9000"}, {Name: "log.flush.interval.messages", Value: "9223372036854775807"}}
+	if diff := cmp.Diff(want, with.Clusters[0].Settings, positions); diff != "" {
+		t.Errorf("the cluster's settings (-want +got):\n%s", diff)
+	}
+	want = []scenario.Setting{{Name: "min.insync.replicas", Value: "1"}}
+	if diff := cmp.Diff(want, with.Topics[0].Settings, positions); diff != "" {
+		t.Errorf("the topic's settings (-want +got):\n%s", diff)
+	}
+	if with.SHA256 != without.SHA256 {
+		t.Error("settings that mean what is the default change the hash of the scenario")
+	}
+}

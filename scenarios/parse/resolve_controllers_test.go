@@ -1,0 +1,146 @@
+package parse
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// inCluster is a scenario with that cluster.
+func inCluster(cluster string) string {
+	return "scenario: s\nduration: 1 min\ncluster: " + cluster + "\ntopics:\n  - {name: t, partitions: 1, replication_factor: 1}\n"
+}
+
+// TestControllersAreSpreadOverRacks: the order of the broker list says nothing of where
+// controllers stand, and the file may place them.
+func TestControllersAreSpreadOverRacks(t *testing.T) {
+	t.Parallel()
+	const byZone = "{brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: b}, {rack: c}, {rack: c}], controllers: "
+	for cluster, want := range map[string]string{
+		byZone + "3}":                          "a b c",
+		byZone + "5}":                          "a b c a b",
+		byZone + "0}":                          "a b c", // brokers 1, 3 and 5
+		byZone + "[{rack: b}, {}, {rack: b}]}": "b b b",
+		"{brokers: 6, racks: [c, a, b], controllers: 3}":               "c a b",
+		"{brokers: 2, controllers: 3}":                                 "  ",
+		"{brokers: 4, controllers: 0}":                                 "  ",
+		"{brokers: [{rack: a}, {rack: a}, {rack: b}], controllers: 0}": "a a b",
+		// A third zone may have a controller and no broker.
+		"{brokers: [{rack: a}, {rack: b}], racks: [a, b, w], controllers: [{}, {}, {rack: w}]}": "a b w",
+		"{brokers: [{rack: a}, {rack: b}], controllers: [{rack: a}, {rack: b}, {rack: w}]}":     "a b w",
+		"{brokers: 4, racks: [a, b], controllers: [{rack: a}, {rack: b}, {rack: w}]}":           "a b w",
+		"{brokers: [{rack: a}, {rack: b}, {rack: b}], racks: [a, b, w], controllers: 3}":        "a b w",
+		"{brokers: 2, racks: [a, b, w], controllers: 3}":                                        "a b w",
+		"{brokers: 2, racks: 2, controllers: [{rack: 1}, {rack: 2}, {rack: 3}]}":                "1 2 3",
+	} {
+		c := mustParse(t, inCluster(cluster)).Clusters[0]
+		if got := strings.Join(c.VoterRacks(), " "); got != want {
+			t.Errorf("%s: controllers in %q, want %q", cluster, got, want)
+		}
+	}
+	c := mustParse(t, inCluster(byZone+"0}")).Clusters[0]
+	if got := c.VotingBrokers(); !slices.Equal(got, []int{0, 2, 4}) {
+		t.Errorf("brokers %v vote, counted from 0", got)
+	}
+}
+
+// TestRacksOfControllersThatAreMistaken: another spelling of a broker's rack is no further rack, and where brokers have
+// none controllers have none either.
+func TestRacksOfControllersThatAreMistaken(t *testing.T) {
+	t.Parallel()
+	for cluster, want := range map[string]string{
+		"{brokers: [{rack: Zone-A}, {rack: Zone-B}], controllers: [{rack: zone-a}]}": "rack: there is no rack zone-a; did you mean Zone-A?",
+		"{brokers: 3, controllers: [{rack: a}]}":                                     "rack: the cluster has no racks; name them, as in racks: [a, …]",
+		"{brokers: 2, racks: [a, b, c]}":                                             "racks: 3 racks for 2 brokers; each rack needs at least one",
+	} {
+		_, problems := Scenario("test.yaml", []byte(inCluster(cluster)), Options{})
+		only(t, problems, want)
+	}
+}
+
+// TestPlacedControllersAndHash: who writes down what a number means says nothing new.
+func TestPlacedControllersAndHash(t *testing.T) {
+	t.Parallel()
+	source := inCluster("{brokers: 3, racks: [a, b, c], controllers: 3}")
+	base := mustParse(t, source).SHA256
+	if mustParse(t, source, "cluster.controllers=[{rack: a}, {}, {rack: c}]").SHA256 != base {
+		t.Error("the places that controllers have anyway change the hash")
+	}
+	listed := inCluster("{brokers: 3, racks: [a, b, c], controllers: [{rack: a}, {rack: b}, {rack: c}]}")
+	if mustParse(t, listed, "cluster.controllers.1.rack=a").SHA256 == base {
+		t.Error("another place leaves the hash as it is")
+	}
+	if mustParse(t, listed, "cluster.controllers=3").SHA256 != base {
+		t.Error("a number in place of a list has another hash")
+	}
+}
+
+// TestWarningOfTheQuorum: a warning comes where the loss of one rack ends all elections, and
+// what it says to do ends it.
+func TestWarningOfTheQuorum(t *testing.T) {
+	t.Parallel()
+	const lossOfA = "faults: [{at: 1 s, kind: rack_loss, target: rack a}]\n"
+	for _, c := range []struct {
+		cluster, more, warning, cure string
+	}{
+		{"{brokers: 3, controllers: 3}", "", "", ""},
+		{"{brokers: 3, racks: [a], controllers: 3}", lossOfA, "", ""},
+		{"{brokers: 3, racks: [a, b, c], controllers: 3}", lossOfA, "", ""},
+		{"{brokers: 3, racks: [a, b, c], controllers: 0}", lossOfA, "", ""},
+		{"{brokers: 3, racks: [a, b, c]}", "", "", ""},
+		{"{brokers: 3, racks: [a, b, c]}", lossOfA, "if rack a is lost, the only controller goes with it", "controllers=3"},
+		{"{brokers: 3, racks: [a, b, c], controllers: 2}", "", "if rack a is lost, 1 of 2 controllers go with it", "controllers=3"},
+		{"{brokers: 3, racks: [a, b, c], controllers: [{rack: b}, {rack: b}, {rack: a}]}", "", "if rack b is lost, 2 of 3 controllers go with it", "controllers=3"},
+		{"{brokers: 4, racks: [a, b], controllers: 3}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
+		{"{brokers: [{rack: a}, {rack: b}], controllers: 3}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
+		{"{brokers: 4, racks: [a, b], controllers: 0}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
+	} {
+		source := inCluster(c.cluster) + c.more
+		warnings := mustParse(t, source).Warnings
+		if c.warning == "" {
+			if len(warnings) > 0 {
+				t.Errorf("%s: %s", c.cluster, warnings[0].Message)
+			}
+			continue
+		}
+		if len(warnings) != 1 || !strings.HasPrefix(warnings[0].Message, c.warning+", and no leader is elected until it is back; ") || warnings[0].Line != 3 {
+			t.Errorf("%s: warnings %+v", c.cluster, warnings)
+			continue
+		}
+		set := []string{"cluster." + c.cure}
+		if c.cure == "" {
+			_, advised, _ := strings.Cut(warnings[0].Message, "as in controllers: ")
+			set = []string{"cluster.controllers=" + advised}
+		} else if !strings.Contains(warnings[0].Message, strings.Replace(c.cure, "=", ": ", 1)) {
+			t.Errorf("%s: the cure is %s", c.cluster, warnings[0].Message)
+		}
+		if left := mustParse(t, source, set...).Warnings; len(left) > 0 {
+			t.Errorf("%s: after %v there is still %s", c.cluster, set, left[0].Message)
+		}
+	}
+}
+
+// TestRacksTakeControllersAlong: what ends or parts a rack hits the controllers that stand in it,
+// unless the fault names them elsewhere; what happens to brokers does not.
+func TestRacksTakeControllersAlong(t *testing.T) {
+	t.Parallel()
+	for fault, want := range map[string][]int{
+		"rack_loss, target: rack a":                                         {101, 104},
+		"network_delay, delay: 1 ms, target: rack a":                        {101, 104},
+		"partition, between: [[rack a], [rack b]]":                          {101, 104},
+		"partition, between: [[rack a], [rack b, controller 101]]":          {104},
+		"network_loss, loss: 5 %, between: [[rack a], [active controller]]": nil,
+		"network_loss, loss: 5 %, between: [[broker 1], [rack b]]":          nil,
+		"broker_crash, target: rack a":                                      nil,
+	} {
+		spec := mustParse(t, inCluster("{brokers: 3, racks: [a, b, c], controllers: 4}")+"faults: [{at: 1 s, kind: "+fault+"}]\n")
+		f := &spec.Faults[0]
+		target := &f.Target
+		if len(f.Between[0]) > 0 {
+			target = &f.Between[0][0]
+		}
+		if got := f.TakenAlong(&spec.Clusters[0], target); !slices.Equal(got, want) {
+			t.Errorf("%s takes the controllers %v along, want %v", fault, got, want)
+		}
+	}
+}

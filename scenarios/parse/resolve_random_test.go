@@ -1,0 +1,132 @@
+package parse
+
+import (
+	"io/fs"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const unlucky = `scenario: unlucky
+duration: 1 h
+replications: 200
+cluster: {brokers: 6, racks: 3, controllers: 3}
+topics:
+  - {name: events, partitions: 4, replication_factor: 3}
+producers:
+  - {name: app, topic: events, instances: 4, rate: 10/s, record_size: 1 KiB}
+consumers:
+  - {group: readers, topics: [events], members: 2, processing: {time: 1 ms}}
+faults:
+`
+
+// TestUnits: what fails on its own, by what the fault does.
+func TestUnits(t *testing.T) {
+	t.Parallel()
+	for words, want := range map[string]int{
+		"each: broker, kind: broker_crash": 6, "each: disk, kind: disk_loss": 6, "each: machine, kind: machine_loss": 6,
+		"each: rack, kind: rack_loss": 3, "each: controller, kind: controller_crash": 3,
+		"each: client, kind: producer_crash": 4, "each: client, kind: consumer_crash": 2,
+	} {
+		spec := mustParse(t, unlucky+"  - {process: exponential, mtbf: 1 h, "+words+"}\n")
+		if got := len(spec.Units(&spec.Faults[0])); got != want {
+			t.Errorf("%s: %d units, want %d", words, got, want)
+		}
+	}
+}
+
+// TestRareFaults: six brokers that fail once in 4000 h are hit in one hour of 667, and so in 0.3
+// of 200 runs; at 400 h it is one in 67, and 3 runs. A year has enough of them.
+func TestRareFaults(t *testing.T) {
+	t.Parallel()
+	for words, want := range map[string]string{
+		"process: exponential, mtbf: 4000 h":                  "none of 200 runs will see a random fault, as on average one comes in 670 hours of load",
+		"process: weibull, mtbf: 400 h, shape: 0.7":           "about 3 of 200 runs will see a random fault, as on average one comes in 67 hours of load",
+		"process: lognormal, median: 100000 h, p99: 800000 h": "on average one comes in 2.8 years of load", // its mean is exp(σ²/2) = 1.49 medians
+		"process: exponential, mtbf: 1 h":                     "",
+	} {
+		spec := mustParse(t, unlucky+"  - {"+words+", each: broker, kind: broker_crash, duration: 10 min}\n")
+		switch {
+		case want == "" && len(spec.Warnings) > 0:
+			t.Errorf("%s: %q", words, spec.Warnings[0].Message)
+		case want != "" && (len(spec.Warnings) != 1 || !strings.Contains(spec.Warnings[0].Message, want)):
+			t.Errorf("%s: %v, want %q", words, spec.Warnings, want)
+		}
+		if years := spec.OverYears(1); len(years.Warnings) > 0 {
+			t.Errorf("%s, over a year: %q", words, years.Warnings[0].Message)
+		}
+	}
+}
+
+// TestTooManyRandomFaults: a run does not draw millions of them.
+func TestTooManyRandomFaults(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, unlucky+"  - {process: exponential, mtbf: 1 ms, each: broker, kind: broker_pause, duration: 1 ms}\n")
+	if len(spec.Unsupported) != 1 || !strings.Contains(spec.Unsupported[0].Message, "10,800,000 times in a run") {
+		t.Errorf("unsupported: %v", spec.Unsupported)
+	}
+}
+
+// TestFailuresFromAFile: in any order, with a heading or without.
+func TestFailuresFromAFile(t *testing.T) {
+	t.Parallel()
+	const text = unlucky + "  - {process: trace, file: failures.csv, kind: broker_crash, duration: 10 min}\n"
+	parse := func(file string) (*scenario.Spec, []scenario.Problem) {
+		return Scenario("test.yaml", []byte(text), Options{ReadFile: func(name string) ([]byte, error) {
+			if name != "failures.csv" {
+				return nil, fs.ErrNotExist
+			}
+			return []byte(file), nil
+		}})
+	}
+	spec, problems := parse("time,target\n# a bad day\n30 min, leader of events-1\n\"5 min\";broker 2\n2 h, broker 3\n")
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	got := spec.Faults[0].Process.Failures
+	if len(got) != 3 || got[0].At != 5*time.Minute || got[0].Target.Node != 2 || got[1].Target.Kind != scenario.TargetLeaderOf || got[2].At != 2*time.Hour {
+		t.Errorf("failures: %+v", got)
+	}
+	// Each says the same: broker 2 after 3.5 hours, broker 1 after 4.
+	for name, file := range map[string]string{
+		"quotes and reasons": "\"Time\",\"Target\",\"Reason\"\n\"3.5 h\",\"broker 2\",\"disk\"\n\"4 h\",\"broker 1\",\"\"\n",
+		"German":             "Zeit;Ziel;\n3,5 h;broker 2;\n4 h;broker 1;\n",
+		"plain seconds":      "14400,broker 1\n12600,broker 2\n",
+		"hours":              "reason,hour,target\ndisk,3.5,broker 2\ndisk,4,broker 1\n",
+		"dates":              "time,target\n2026-03-31 03:30,broker 2\n2026-03-31 04:00,broker 1\n",
+		"a date and a time":  "Date,Time,Target\n2026-03-31,03:30,broker 2\n2026-03-31,04:00,broker 1\n",
+	} {
+		spec, problems := parse(file)
+		if len(problems) > 0 {
+			t.Errorf("%s: %v", name, problems)
+			continue
+		}
+		got := spec.Faults[0].Process.Failures
+		if len(got) != 2 || got[0].At != 3*time.Hour+30*time.Minute || got[0].Target.Node != 2 || got[1].At != 4*time.Hour || got[1].Target.Node != 1 {
+			t.Errorf("%s: %+v", name, got)
+		}
+		if clock := strings.Contains(file, ":"); clock != slices.ContainsFunc(spec.Warnings, func(w scenario.Problem) bool {
+			return w.Doubt && strings.Contains(w.Message, "the run is taken to begin at 2026-03-31T00:00")
+		}) {
+			t.Errorf("%s: warnings %v", name, spec.Warnings)
+		}
+	}
+	for file, want := range map[string]string{
+		"":                      "no failure in it",
+		"5 min":                 "line 1: there is no target beside the time",
+		"soon, broker 2":        "\"soon\" stands where a time is needed",
+		"time,target\n1 h,rack": "line 2: the target \"rack\" is not a target",
+		"1 h,broker 7":          "line 1: the target \"broker 7\" does not exist; brokers are 1 to 6",
+		"1 h,controller 101":    "cannot be hit by a broker_crash",
+	} {
+		if _, problems := parse(file); len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
+			t.Errorf("%q: %v, want %q", file, problems, want)
+		}
+	}
+	if spec := mustParse(t, text); len(spec.Unsupported) != 1 {
+		t.Errorf("without files: %v", spec.Unsupported)
+	}
+}

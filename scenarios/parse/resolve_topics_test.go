@@ -1,0 +1,40 @@
+package parse
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+const twoTopics = `scenario: two-topics
+duration: 1 min
+cluster: {brokers: 3}
+topics:
+  - {name: plays, partitions: 4, replication_factor: 3}
+  - {name: searches, partitions: 2, replication_factor: 3}
+  - {name: rest, partitions: 1, replication_factor: 3}
+producers:
+  - {name: app, topics: [rest, plays], rate: 10/s, record_size: 1 KiB}
+`
+
+// TestProducerOfSeveralTopics: their order means nothing, and a list of one topic is that
+// topic.
+func TestProducerOfSeveralTopics(t *testing.T) {
+	t.Parallel()
+	s := mustParse(t, twoTopics)
+	p := &s.Producers[0]
+	if p.Topic != 0 || !slices.Equal(p.Writes(), []int{0, 2}) {
+		t.Errorf("topic %d, writes to %v; want 0 and 0, 2", p.Topic, p.Writes())
+	}
+	if again := mustParse(t, twoTopics, "producers.app.topics=[plays, rest]"); again.SHA256 != s.SHA256 {
+		t.Error("the order of topics changes the hash")
+	}
+	if other := mustParse(t, twoTopics, "producers.app.topics=[plays, searches]"); other.SHA256 == s.SHA256 {
+		t.Error("another topic leaves the hash as it is")
+	}
+	alone := mustParse(t, twoTopics, "producers.app.topics=[searches]")
+	single := mustParse(t, strings.Replace(twoTopics, "topics: [rest, plays]", "topic: searches", 1))
+	if alone.SHA256 != single.SHA256 || !slices.Equal(single.Producers[0].Writes(), []int{1}) {
+		t.Errorf("topics: [searches] is not topic: searches: %+v, %+v", alone.Producers[0], single.Producers[0])
+	}
+}

@@ -1,0 +1,56 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+)
+
+// busy is a group of up to 100 members that could do 2500/s each, and gets 100,000/s.
+const busy = `scenario: busy
+duration: 1 min
+cluster: {brokers: 3}
+topics:
+  - {name: events, partitions: 100, replication_factor: 3}
+producers:
+  - {name: app, topic: events, rate: 100k/s, record_size: 100 B}
+consumers:
+  - {group: readers, topics: [events], processing: {time: 0.4 ms}, autoscaler: {kind: fixed, min: 50}}
+`
+
+func TestTrapsOfAutoscalers(t *testing.T) {
+	t.Parallel()
+	for autoscaler, want := range map[string]string{
+		// 100,000/s · 5 s / 2; 0.7 · 2500/s · 2.5 s (O6).
+		"{kind: keda, lag_threshold: 10}":                                                                           "250,000 records seem to wait when none does; for a member that processes 2,500/s write 4,375 or more",
+		"{kind: keda, lag_threshold: 5000}":                                                                         "",
+		"{kind: keda, lag_threshold: 5000, scale_to_zero_on_invalid_offset: true}":                                  "so that it never starts",
+		"{kind: keda, lag_threshold: 5000, min: 1, scale_to_zero_on_invalid_offset: true}":                          "",
+		"{kind: keda, lag_threshold: 5000, max: 200}":                                                               "",
+		"{kind: keda, lag_threshold: 5000, max: 200, allow_idle_consumers: true}":                                   "200 members are more than the 100 partitions",
+		"{kind: hpa, metric: cpu, target: 60 %, max: 120}":                                                          "so that 20 of them would have nothing to do; write max: 100",
+		"{kind: keda, lag_threshold: 5000, behavior: {}}":                                                           "may stop growing at 91 members for 100 partitions",
+		"{kind: keda, lag_threshold: 5000, behavior: {scaleUp: {tolerance: 0.01}}}":                                 "",
+		"{kind: keda, lag_threshold: 5000, max: 90, behavior: {}}":                                                  "",
+		"{kind: target_tracking, metric: records_per_second, target: 2100/s, max: 100}":                             "shows 2,500/s at most, however much waits: each change adds 19 %",
+		"{kind: target_tracking, metric: records_per_second, target: 1750/s, max: 100}":                             "",
+		"{kind: target_tracking, metric: records_per_second, target: 3000/s, max: 100}":                             "no member is ever added",
+		"{kind: target_tracking, metric: total_lag, target: 100k, max: 100}":                                        "this cannot settle: the lag of the whole group",
+		"{kind: target_tracking, metric: lag, target: 5000, max: 100}":                                              "",
+		"{kind: hpa, metric: lag, metric_type: value, target: 100k, max: 100}":                                      "this cannot settle: the lag of the whole group",
+		"{kind: hpa, metric: lag_time, target: 30 s, max: 100}":                                                     "this cannot settle: the age of the oldest record",
+		"{kind: hpa, metric: lag_time, metric_type: average_value, target: 30 s, max: 100}":                         "",
+		"{kind: hpa, metric: cpu, target: 95 %, max: 100}":                                                          "no member is ever added: one that has all it can do shows 100 % at most; write 70 %",
+		"{kind: threshold, metric: records_per_second, scale_up_above: 2600/s, scale_down_below: 1000/s, max: 100}": "no member is ever added",
+	} {
+		var said []string
+		for _, w := range mustParse(t, busy, "consumers.readers.autoscaler="+autoscaler).Warnings {
+			said = append(said, w.Message)
+		}
+		switch {
+		case want == "" && len(said) > 0, want != "" && len(said) != 1:
+			t.Errorf("%s: %d warnings: %s", autoscaler, len(said), strings.Join(said, "\n"))
+		case want != "" && !strings.Contains(said[0], want):
+			t.Errorf("%s: %s; want %q in it", autoscaler, said[0], want)
+		}
+	}
+}

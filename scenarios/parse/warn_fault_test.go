@@ -1,0 +1,38 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestIgnoredPartsOfFaultsAndFetchSettingsAreReported(t *testing.T) {
+	const base = `scenario: doubts
+duration: 1 min
+cluster: {brokers: 3}
+topics: [{name: events, partitions: 3, replication_factor: 3}]
+producers: [{name: app, topic: events, rate: 600/s, record_size: 1 KB}]
+services: {db: {instances: 1, threads: 4, time: 1 ms}}
+consumers:
+  - group: g
+    topics: [events]
+    members: 3
+    processing: {time: 0.1 ms, calls: [db]}
+`
+	for added, want := range map[string]string{
+		"faults: [{at: 1 s, kind: partition, between: [[members of g], [service db]]}]":                            "does not affect calls to or from db",
+		"faults: [{at: 1 s, kind: partition, between: [[members of g], [broker 1]]}]":                              "",
+		"faults: [{at: 1 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}, duration: 5 s}]": "duration of this config_change is ignored",
+		// A partition receives 200 KB/s, which is 1 MiB in 5.2 s.
+		"    config: {fetch.min.bytes: 20000000, fetch.max.wait.ms: 10000}": "group g cannot keep up",
+		"    config: {fetch.min.bytes: 20000000, fetch.max.wait.ms: 3000}":  "",
+		"    config: {fetch.min.bytes: 500000, fetch.max.wait.ms: 10000}":   "",
+	} {
+		spec, problems := Scenario("doubts.yaml", []byte(base+added+"\n"), Options{})
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		if got := strings.Join(spec.Doubts(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: warnings %q, want %q", added, got, want)
+		}
+	}
+}

@@ -1,0 +1,24 @@
+package parse
+
+// warnOfServices warns of what a file says of services and has no effect.
+func (s *resolver) warnOfServices() {
+	var called []int
+	for i := range s.spec.Requests {
+		q := &s.spec.Requests[i]
+		called = append(called, q.To)
+		if f := &s.file.requests.is[i].is; f.buffer.given() && (q.Retries == 0 || q.Backoff == 0) {
+			s.warn(f.buffer.node.at, "buffer of %s holds nothing: it is for requests that wait for a retry, and none does without both retries and backoff", q.Name)
+		}
+	}
+	for g := range s.spec.Groups {
+		called = append(called, s.spec.Groups[g].Processing.Calls...)
+	}
+	if len(s.spec.Services) == 0 {
+		return
+	}
+	for i, calls := range s.spec.CallsBehind(called...) {
+		if calls == 0 {
+			s.warn(s.file.services.is[i].at, "nobody calls the service %s; name it in the calls of a service or of a group, or add requests to it", s.spec.Services[i].Name)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package scenario
+
+import (
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+)
+
+// The aliases in this file cover the types and constants of other packages that appear in a Spec,
+// so that code which reads a Spec needs only this import.
+
+type (
+	// Problem is a mistake in a scenario file, or a warning, with its position.
+	Problem = diag.Problem
+	// Plane is a set of models.
+	Plane = diag.Plane
+
+	// Setting is one Kafka setting as it was written.
+	Setting = kafkaconfig.Setting
+	// BrokerConfig holds the broker settings that the models use.
+	BrokerConfig = kafkaconfig.BrokerConfig
+	// TopicConfig holds the topic settings that the models use.
+	TopicConfig = kafkaconfig.TopicConfig
+	// ProducerConfig holds the producer settings that the models use.
+	ProducerConfig = kafkaconfig.ProducerConfig
+	// ConsumerConfig holds the consumer settings that the models use.
+	ConsumerConfig = kafkaconfig.ConsumerConfig
+	// StreamsConfig holds the Kafka Streams settings that the models use.
+	StreamsConfig = kafkaconfig.StreamsConfig
+	// Quota holds a client's quotas.
+	Quota = kafkaconfig.Quota
+	// Client is a Kafka client library.
+	Client = kafkaconfig.Client
+	// Acks is a producer's acks setting.
+	Acks = kafkaconfig.Acks
+	// Protocol is the rebalance protocol of a consumer group.
+	Protocol = kafkaconfig.Protocol
+	// Assignor is a partition assignment strategy.
+	Assignor = kafkaconfig.Assignor
+)
+
+// Forever is a duration without an end, and Unbounded is a size or a count without a limit.
+const (
+	Forever   = quantity.Forever
+	Unbounded = quantity.Unbounded
+)
+
+// The batch model and the flow model.
+const (
+	BatchPlane = diag.BatchPlane
+	FlowPlane  = diag.FlowPlane
+)
+
+// Client libraries.
+const (
+	Java    = kafkaconfig.Java
+	FranzGo = kafkaconfig.FranzGo
+)
+
+// Values of acks.
+const (
+	AcksNone   = kafkaconfig.AcksNone
+	AcksLeader = kafkaconfig.AcksLeader
+	AcksAll    = kafkaconfig.AcksAll
+)
+
+// Rebalance protocols.
+const (
+	Eager            = kafkaconfig.Eager
+	Cooperative      = kafkaconfig.Cooperative
+	ConsumerProtocol = kafkaconfig.ConsumerProtocol
+)
+
+// Assignment strategies.
+const (
+	RangeAssignor      = kafkaconfig.RangeAssignor
+	StickyAssignor     = kafkaconfig.StickyAssignor
+	RoundRobinAssignor = kafkaconfig.RoundRobinAssignor
+)

@@ -1,0 +1,43 @@
+package scenario
+
+// StrimziNames are the Kubernetes names that a cluster's Strimzi manifests imply. They label the
+// series that alert rules read and do not affect the simulation.
+type StrimziNames struct {
+	Cluster, Namespace string // empty if the manifests do not give them
+	// Brokers and Controllers are the pods in the order of the simulated nodes. Controllers has only
+	// the pods that are not brokers.
+	Brokers, Controllers []StrimziPod
+	NextID               int // above every node ID in use
+}
+
+// A StrimziPod is a node of a node pool. Strimzi names it CLUSTER-POOL-ID.
+type StrimziPod struct {
+	Pool   string
+	NodeID int
+	Volume string // the ID of its first JBOD volume; empty without JBOD
+}
+
+// DefaultNodePool is the pool name in the pods of a Kafka resource that has no node pools.
+const DefaultNodePool = "kafka"
+
+// Pod returns the pod of a broker (IDs from 1) or a dedicated controller (IDs from 101). Nodes that
+// the scenario adds to the manifests join the last pool of their role.
+func (c *Cluster) Pod(id int, isBroker bool) StrimziPod {
+	n := c.Strimzi
+	if n == nil || len(n.Brokers) == 0 {
+		return StrimziPod{Pool: DefaultNodePool, NodeID: id}
+	}
+	pods, index, next := n.Brokers, id-1, n.NextID
+	if !isBroker {
+		pods, index, next = n.Controllers, id-101, next+max(0, len(c.Brokers)-len(n.Brokers))
+	}
+	if index < len(pods) {
+		return pods[index]
+	}
+	added := StrimziPod{Pool: "controller"}
+	if len(pods) > 0 {
+		added = pods[len(pods)-1]
+	}
+	added.NodeID = next + index - len(pods)
+	return added
+}

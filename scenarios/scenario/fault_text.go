@@ -1,0 +1,95 @@
+package scenario
+
+import (
+	"fmt"
+	"strings"
+)
+
+// FaultWords says in words what a fault does, and to whom, as its file names it:
+// "broker crash: leader of events-0".
+func (s *Spec) FaultWords(f *Fault) string {
+	kind := strings.ReplaceAll(f.Kind.String(), "_", " ")
+	if whom := s.faultWhom(f); whom != "" {
+		return kind + ": " + whom
+	}
+	return kind
+}
+
+// faultWhom is what a fault hits.
+func (s *Spec) faultWhom(f *Fault) string {
+	switch {
+	case f.Process != nil && f.Process.Law == TracedFaults:
+		return "at the times of a file"
+	case f.Process != nil:
+		return "each " + f.Process.Each + ", at random"
+	case len(f.Between[0]) > 0:
+		return s.targetList(f.Between[0]) + " from " + s.targetList(f.Between[1])
+	case f.Kind == ConfigChange && f.Topic >= 0 && f.Topic < len(s.Topics):
+		var changes []string
+		for _, c := range f.Change {
+			changes = append(changes, c.Name+"="+c.Value)
+		}
+		return strings.Join(changes, ", ") + " of " + s.Topics[f.Topic].Name
+	}
+	if f.Kind == AddPartitions {
+		return fmt.Sprintf("%s to %d", s.Topics[f.Topic].Name, f.Partitions)
+	}
+	if f.Kind == Reassign || f.Kind == AddBrokers {
+		return s.moveWords(f)
+	}
+	if f.Kind == Evacuation {
+		return s.TargetWords(&f.Target) + " to cluster " + s.Clusters[f.To].Name
+	}
+	return s.TargetWords(&f.Target)
+}
+
+func (s *Spec) targetList(targets []Target) string {
+	words := make([]string, len(targets))
+	for i := range targets {
+		words[i] = s.TargetWords(&targets[i])
+	}
+	return strings.Join(words, ", ")
+}
+
+// TargetWords is a target as a file writes it; "" for none.
+func (s *Spec) TargetWords(t *Target) string {
+	switch t.Kind {
+	case NoTarget:
+		return ""
+	case TargetBroker:
+		return fmt.Sprintf("broker %d", t.Node)
+	case TargetController:
+		return fmt.Sprintf("controller %d", t.Node)
+	case TargetLeaderOf:
+		return fmt.Sprintf("leader of %s-%d", s.Topics[t.Topic].Name, t.Partition)
+	case TargetFollowerOf:
+		return fmt.Sprintf("follower of %s-%d", s.Topics[t.Topic].Name, t.Partition)
+	case TargetMember:
+		if t.Node == 0 {
+			return "members of " + s.Groups[t.Group].Name
+		}
+		return fmt.Sprintf("member %d of %s", t.Node, s.Groups[t.Group].Name)
+	case TargetNode:
+		return "node of " + s.Groups[t.Group].Name
+	case TargetProducer:
+		if t.Node > 0 {
+			return fmt.Sprintf("instance %d of producer %s", t.Node, s.Producers[t.Producer].Name)
+		}
+		return "producer " + s.Producers[t.Producer].Name
+	case TargetRack:
+		return "rack " + t.Rack
+	case TargetCluster:
+		return "cluster " + s.Clusters[t.Cluster].Name
+	case TargetService:
+		if t.Node > 0 {
+			return fmt.Sprintf("instance %d of %s", t.Node, s.Services[t.Service].Name)
+		}
+		return s.Services[t.Service].Name
+	case TargetClients:
+		if t.OneCluster {
+			return "clients of cluster " + s.Clusters[t.Cluster].Name
+		}
+	case TargetActiveController, TargetRandomBroker, TargetEach:
+	}
+	return t.Kind.String()
+}
