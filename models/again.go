@@ -5,12 +5,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Again runs replication number (from 0) of spec by itself: the result is of that one alone. It is
 // the same as in Simulate; of a day only those incidents are simulated that it draws.
-func Again(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*result.Set, error) {
+func Again(ctx context.Context, spec *scenario.Spec, options Options, number int) (*result.Set, error) {
 	name, err := ChoosePlane(spec, options.Plane)
 	if err != nil {
 		return nil, err
@@ -28,7 +28,7 @@ func Again(ctx context.Context, spec *scenarios.Spec, options Options, number in
 
 // Count is a faster Again. The flow model leaves out the time series, the load of brokers, and the latency
 // and lag that clients have without any fault. Its counts of records are the same as in Again.
-func Count(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*result.Set, error) {
+func Count(ctx context.Context, spec *scenario.Spec, options Options, number int) (*result.Set, error) {
 	name, err := ChoosePlane(spec, options.Plane)
 	if err != nil || name != "flow" {
 		return Again(ctx, spec, options, number)

@@ -7,10 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func simulateOn(t *testing.T, spec *scenarios.Spec, plane string, stock *models.Stock) *result.Set {
+func simulateOn(t *testing.T, spec *scenario.Spec, plane string, stock *models.Stock) *result.Set {
 	t.Helper()
 	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: plane, Workers: 1, Stock: stock})
 	if err != nil {

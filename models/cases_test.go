@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // The cases are scenarios whose right outcome was measured on Kafka 4.3.1, or follows
 // from its source: testdata/cases has the files, the tests beside this one the outcomes.
 
 // caseOf parses a case, with overrides as of --set. With -short it is run twice.
-func caseOf(t *testing.T, name string, sets ...string) *scenarios.Spec {
+func caseOf(t *testing.T, name string, sets ...string) *scenario.Spec {
 	t.Helper()
 	path := filepath.Join("testdata", "cases", name+".yaml")
 	source, err := os.ReadFile(path)

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A control simulates a replication without the scenario's faults, with the same model and seed, and
@@ -17,7 +17,7 @@ import (
 type control func(ctx context.Context, number int) (*scrape.Run, error)
 
 // newControl prepares nothing until the first control run is needed.
-func newControl(spec *scenarios.Spec, model string, options Options) control {
+func newControl(spec *scenario.Spec, model string, options Options) control {
 	options.Prices = nil // only the scenario's own incidents are reported as progress
 	prepare := sync.OnceValues(func() (func() runner, error) {
 		faultless := withoutFaults(spec)
@@ -43,7 +43,7 @@ func newControl(spec *scenarios.Spec, model string, options Options) control {
 
 // withoutFaults returns a scenario without its planned and random faults, and without the brokers
 // that a fault adds.
-func withoutFaults(spec *scenarios.Spec) *scenarios.Spec {
+func withoutFaults(spec *scenario.Spec) *scenario.Spec {
 	faultless := *spec
 	faultless.Faults, faultless.Clusters = nil, slices.Clone(spec.Clusters)
 	for i := range faultless.Clusters {

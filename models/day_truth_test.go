@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -135,7 +136,7 @@ func compareLevels(t *testing.T, truth, day *result.Set) {
 // comparison has to see it.
 func findWrongPrice(t *testing.T, file string, truth *result.Set) {
 	t.Helper()
-	wrong := []scenarios.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}} // 9 s by default
+	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}} // 9 s by default
 	day := runOn(t, "flow", file, truth.Replications, 2002, wrong)
 	if v := compareMeans(valuesOfDay(truth, "leader.failover"), valuesOfDay(day, "leader.failover"), 0.1); !v.apart {
 		t.Errorf("leader.failover with a wrong price: %s; that was to be found", v.words)
@@ -153,24 +154,24 @@ func dayFiles(t *testing.T) []string {
 
 // bothPlanes runs a scenario batch by batch, and as a day with these overrides and other
 // seeds.
-func bothPlanes(t *testing.T, file string, runs int, overrides []scenarios.Override) (truth, day *result.Set) {
+func bothPlanes(t *testing.T, file string, runs int, overrides []scenario.Override) (truth, day *result.Set) {
 	t.Helper()
 	return bothWays(t, file, runs, overrides, "flow")
 }
 
 // bothWays runs it batch by batch, and by another plane with these overrides and other seeds.
-func bothWays(t *testing.T, file string, runs int, overrides []scenarios.Override, plane string) (truth, other *result.Set) {
+func bothWays(t *testing.T, file string, runs int, overrides []scenario.Override, plane string) (truth, other *result.Set) {
 	t.Helper()
 	return runOn(t, "batch", file, runs, 1001, nil), runOn(t, plane, file, runs, 2002, overrides)
 }
 
-func runOn(t *testing.T, plane, file string, runs int, seed uint64, overrides []scenarios.Override) *result.Set {
+func runOn(t *testing.T, plane, file string, runs int, seed uint64, overrides []scenario.Override) *result.Set {
 	t.Helper()
 	source, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	overrides = append(overrides, scenarios.Override{Path: "replications", Value: fmt.Sprint(runs)}, scenarios.Override{Path: "seed", Value: fmt.Sprint(seed)})
+	overrides = append(overrides, scenario.Override{Path: "replications", Value: fmt.Sprint(runs)}, scenario.Override{Path: "seed", Value: fmt.Sprint(seed)})
 	spec, problems := scenarios.Parse(file, source, overrides)
 	if len(problems) > 0 {
 		t.Fatal(problems)

@@ -11,11 +11,12 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // written is the JSON of a run of a scenario.
-func written(t *testing.T, spec *scenarios.Spec, workers int) string {
+func written(t *testing.T, spec *scenario.Spec, workers int) string {
 	t.Helper()
 	var text bytes.Buffer
 	if err := simulate(t, spec, workers).WriteJSON(&text); err != nil {
@@ -33,7 +34,7 @@ func TestSameBytes(t *testing.T) {
 		sets := []string{"replications=3", "drain=20 s"}
 		spec := embedded(t, name, sets...)
 		want := written(t, spec, 1)
-		for cores, again := range []*scenarios.Spec{spec, embedded(t, name, sets...)} {
+		for cores, again := range []*scenario.Spec{spec, embedded(t, name, sets...)} {
 			before := runtime.GOMAXPROCS(cores + 1)
 			got := written(t, again, 2)
 			runtime.GOMAXPROCS(before)

@@ -9,10 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/years"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/years"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // ErrNoIncident is that a day breaks no broker, so that it has no incident to look into.
@@ -21,7 +21,7 @@ var ErrNoIncident = errors.New("it breaks no broker, so there is no incident to 
 // Follow runs replication number (from 0) of spec once more, by itself, and writes
 // down what happens in it. Its result is the same as in Simulate. Of a day it is the first
 // incident that the replication drew.
-func Follow(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*eventlog.Story, result.Replication, error) {
+func Follow(ctx context.Context, spec *scenario.Spec, options Options, number int) (*eventlog.Story, result.Replication, error) {
 	name, err := ChoosePlane(spec, options.Plane)
 	if err != nil {
 		return nil, result.Replication{}, err
@@ -77,7 +77,7 @@ func (y *YearStudy) Follow(ctx context.Context, metric string) (*eventlog.Story,
 }
 
 // drawnBy is the incident that a run of a day took its times from.
-func drawnBy(ctx context.Context, spec *scenarios.Spec, options Options, number int) (*impact.Replay, error) {
+func drawnBy(ctx context.Context, spec *scenario.Spec, options Options, number int) (*impact.Replay, error) {
 	market := newMarket(spec, options)
 	drawn, err := flow.New(spec).NewRunner(market).Drawn(ctx, number)
 	switch {

@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestFlowModelAgreesWithBatchModel compares every metric of generated scenarios. The flow model
@@ -38,11 +38,11 @@ func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 
 func TestGeneratorCoversTheFaultsOfTheFlowModel(t *testing.T) {
 	generated := sharedFaultKinds()
-	for _, kind := range scenarios.Kinds() {
-		fault := scenarios.Fault{Kind: kind}
-		lacking, _ := flow.Lacks(&scenarios.Spec{Faults: []scenarios.Fault{fault}})
+	for _, kind := range scenario.Kinds() {
+		fault := scenario.Fault{Kind: kind}
+		lacking, _ := flow.Lacks(&scenario.Spec{Faults: []scenario.Fault{fault}})
 		// An evacuation needs two clusters, and the batch model simulates one.
-		if lacking == "" && kind != scenarios.Evacuation && !slices.Contains(generated, kind) {
+		if lacking == "" && kind != scenario.Evacuation && !slices.Contains(generated, kind) {
 			t.Errorf("the flow model accepts %s, but addSharedFault does not generate it", kind)
 		}
 	}

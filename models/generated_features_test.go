@@ -3,7 +3,7 @@ package models
 import (
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A draftFeature adds something that both the batch model and the flow model accept to a scenario.
@@ -101,7 +101,7 @@ func consumerFeatures() []draftFeature {
 
 // addSharedFault adds a fault of a kind that both models accept, with whatever else the fault needs.
 // It returns false for any other kind.
-func addSharedFault(d *scenarioDraft, kind scenarios.FaultKind) bool {
+func addSharedFault(d *scenarioDraft, kind scenario.FaultKind) bool {
 	at, lasts := oneOf(d, 15, 20), oneOf(d, 6, 20, 40)
 	add := func(format string, args ...any) {
 		d.addFault("at: %d s, kind: %s, %s", at, kind, fmt.Sprintf(format, args...))
@@ -109,35 +109,35 @@ func addSharedFault(d *scenarioDraft, kind scenarios.FaultKind) bool {
 	// The throttle leaves room for the producer's traffic, so that a reassignment finishes.
 	throttle := fmt.Sprintf("throttle: %d KB/s", 3*d.rate*d.recordSize/1000)
 	switch kind { //nolint:exhaustive // TestGeneratorCoversTheFaultsOfTheFlowModel checks that none is missing
-	case scenarios.BrokerCrash, scenarios.BrokerStop, scenarios.BrokerPause, scenarios.MachineLoss, scenarios.DiskLoss:
+	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss:
 		add("target: %s, duration: %d s", oneOf(d, "leader of events-0", "broker 2"), lasts)
-	case scenarios.ReplaceBroker:
+	case scenario.ReplaceBroker:
 		add("target: leader of events-0, duration: %d s", lasts)
-	case scenarios.RackLoss:
+	case scenario.RackLoss:
 		d.cluster = append(d.cluster, "racks: [a, b, c]")
 		add("target: rack b, duration: %d s", lasts)
-	case scenarios.RollingRestart:
+	case scenario.RollingRestart:
 		add("target: %s, duration: 2 s, pause: 8 s", oneOf(d, "each", "members of readers"))
 		d.duration = max(d.duration, at+20*d.brokers)
-	case scenarios.ConsumerCrash, scenarios.ConsumerPause, scenarios.ConsumerStop:
+	case scenario.ConsumerCrash, scenario.ConsumerPause, scenario.ConsumerStop:
 		add("target: member 1 of readers, duration: %d s", oneOf(d, lasts, 55))
-	case scenarios.SlowDownstream:
+	case scenario.SlowDownstream:
 		add("target: member 1 of readers, factor: %.0f, duration: %d s", 2/min(d.utilization, 1), lasts)
-	case scenarios.NodeLoss:
+	case scenario.NodeLoss:
 		d.group = append(d.group, "nodes: {members: 1, start: 20 s}")
 		add("target: node of readers")
-	case scenarios.Reassign:
+	case scenario.Reassign:
 		d.brokers = max(d.brokers, 4)
 		add("to: [2, 3, 4], %s", throttle)
-	case scenarios.AddBrokers:
+	case scenario.AddBrokers:
 		d.brokers, d.partitions = min(d.brokers, 9), 2*min(d.brokers, 9)
 		add("count: %d, %s", oneOf(d, 1, 3), throttle)
-	case scenarios.RemoveBroker:
+	case scenario.RemoveBroker:
 		d.brokers = max(d.brokers, 4)
 		add("target: broker 4, %s", throttle)
-	case scenarios.ServiceSlow, scenarios.ServiceCrash, scenarios.ServiceErrors:
+	case scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors:
 		d.top = append(d.top, "services: {api: {instances: 2, threads: 4, time: 20 ms}}", "requests: [{name: devices, to: api, rate: 100/s, timeout: 1 s}]")
-		detail := map[scenarios.FaultKind]string{scenarios.ServiceSlow: ", factor: 10", scenarios.ServiceErrors: ", share: 30 %"}
+		detail := map[scenario.FaultKind]string{scenario.ServiceSlow: ", factor: 10", scenario.ServiceErrors: ", share: 30 %"}
 		add("target: instance 1 of api, duration: %d s%s", lasts, detail[kind])
 	default:
 		return false
@@ -146,9 +146,9 @@ func addSharedFault(d *scenarioDraft, kind scenarios.FaultKind) bool {
 }
 
 // sharedFaultKinds are the kinds that addSharedFault can add.
-func sharedFaultKinds() []scenarios.FaultKind {
-	var kinds []scenarios.FaultKind
-	for _, kind := range scenarios.Kinds() {
+func sharedFaultKinds() []scenario.FaultKind {
+	var kinds []scenario.FaultKind
+	for _, kind := range scenario.Kinds() {
 		if addSharedFault(newScenarioDraft("kinds", 0), kind) {
 			kinds = append(kinds, kind)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // These tests check metamorphic properties: relations between the results of two variants of a
@@ -21,7 +21,7 @@ import (
 var errNotApplicable = errors.New("the property does not apply to this scenario")
 
 // A property returns its violations for a scenario in one model.
-type property func(g generatedRun, spec *scenarios.Spec) ([]violation, error)
+type property func(g generatedRun, spec *scenario.Spec) ([]violation, error)
 
 // searchProperty checks a property on count generated scenarios, in each of the models that accepts
 // the scenario.
@@ -132,7 +132,7 @@ func TestClientFaultLeavesOtherClientsAlone(t *testing.T) {
 	}, otherClientsAreUnaffected)
 }
 
-func otherClientsAreUnaffected(g generatedRun, spec *scenarios.Spec) ([]violation, error) {
+func otherClientsAreUnaffected(g generatedRun, spec *scenario.Spec) ([]violation, error) {
 	if len(spec.Faults) != 1 {
 		return nil, errNotApplicable
 	}
@@ -170,13 +170,13 @@ func otherClientsAreUnaffected(g generatedRun, spec *scenarios.Spec) ([]violatio
 
 // unrelatedClients returns the labels of the producers and groups that a fault of one client must
 // not affect: all but the target, and the groups that read what a targeted producer writes.
-func unrelatedClients(spec *scenarios.Spec, f *scenarios.Fault) (labels []string) {
+func unrelatedClients(spec *scenario.Spec, f *scenario.Fault) (labels []string) {
 	producer, group := -1, -1
-	for _, target := range slices.Concat([]scenarios.Target{f.Target}, f.Between[0], f.Between[1]) {
+	for _, target := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
 		switch target.Kind { //nolint:exhaustive // the others are not single clients
-		case scenarios.TargetProducer:
+		case scenario.TargetProducer:
 			producer = target.Producer
-		case scenarios.TargetMember, scenarios.TargetNode:
+		case scenario.TargetMember, scenario.TargetNode:
 			group = target.Group
 		}
 	}
@@ -212,7 +212,7 @@ func TestLongerRunNeverReducesAccumulatedTime(t *testing.T) {
 	}, timesAccumulate)
 }
 
-func timesAccumulate(g generatedRun, spec *scenarios.Spec) (found []violation, err error) {
+func timesAccumulate(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].At > spec.Duration/3 {
 		return nil, errNotApplicable
 	}
@@ -275,8 +275,8 @@ func TestReplacedBrokerAgreesWithLostDisk(t *testing.T) {
 	})
 }
 
-func replacementMatchesDiskLoss(g generatedRun, spec *scenarios.Spec) ([]violation, error) {
-	if len(spec.Faults) != 1 || spec.Faults[0].Kind != scenarios.ReplaceBroker {
+func replacementMatchesDiskLoss(g generatedRun, spec *scenario.Spec) ([]violation, error) {
+	if len(spec.Faults) != 1 || spec.Faults[0].Kind != scenario.ReplaceBroker {
 		return nil, errNotApplicable
 	}
 	replaced, err := g.simulate()
@@ -318,7 +318,7 @@ func TestConsumersNeverExceedTheirCapacity(t *testing.T) {
 	}, deliveryIsWithinCapacity)
 }
 
-func deliveryIsWithinCapacity(g generatedRun, spec *scenarios.Spec) (found []violation, err error) {
+func deliveryIsWithinCapacity(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
 	if len(spec.Groups) != 1 {
 		return nil, errNotApplicable
 	}
@@ -375,7 +375,7 @@ func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
 	}, throttleDecidesReassignment)
 }
 
-func throttleDecidesReassignment(g generatedRun, spec *scenarios.Spec) (found []violation, err error) {
+func throttleDecidesReassignment(g generatedRun, spec *scenario.Spec) (found []violation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].Move == nil {
 		return nil, errNotApplicable
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/shrink"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -126,11 +127,11 @@ type generatedRun struct {
 }
 
 // parse applies overrides of the form "path=value".
-func (g generatedRun) parse(overrides ...string) (*scenarios.Spec, error) {
-	all := []scenarios.Override{{Path: "replications", Value: fmt.Sprint(max(1, g.runs))}}
+func (g generatedRun) parse(overrides ...string) (*scenario.Spec, error) {
+	all := []scenario.Override{{Path: "replications", Value: fmt.Sprint(max(1, g.runs))}}
 	for _, o := range overrides {
 		path, value, _ := strings.Cut(o, "=")
-		all = append(all, scenarios.Override{Path: path, Value: value})
+		all = append(all, scenario.Override{Path: path, Value: value})
 	}
 	spec, problems := scenarios.Parse("generated.yaml", []byte(g.text), all)
 	if len(problems) > 0 {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // What keeps partitions from taking writes costs a day what it costs batch by batch, for as long as it lasts:
@@ -32,9 +32,9 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			changes := []scenarios.Override{{Path: c.path, Value: c.value}}
+			changes := []scenario.Override{{Path: c.path, Value: c.value}}
 			if !c.open {
-				changes = append(changes, scenarios.Override{Path: "topics.t.config.min.insync.replicas", Value: "2"})
+				changes = append(changes, scenario.Override{Path: "topics.t.config.min.insync.replicas", Value: "2"})
 			}
 			truth, day := groupOnBothPlanes(t, lasting, 1, changes...)
 			for _, m := range []struct {

@@ -5,17 +5,17 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A Simulator is Simulate, or stands in for it.
-type Simulator func(ctx context.Context, spec *scenarios.Spec, o Options) (*result.Set, error)
+type Simulator func(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error)
 
 // SimulateOn runs a scenario on each of some machines, one of which it is and nobody knows which:
 // each gets an equal part of the runs, at least so many in all, with draws of its own. So the
 // results hold the error of a calibration.
-func SimulateOn(ctx context.Context, simulate Simulator, machines []scenarios.Hardware, spec *scenarios.Spec, runs int, o Options) ([]*result.Set, error) {
+func SimulateOn(ctx context.Context, simulate Simulator, machines []scenario.Hardware, spec *scenario.Spec, runs int, o Options) ([]*result.Set, error) {
 	each := (runs + len(machines) - 1) / len(machines)
 	progress := o.Progress
 	sets := make([]*result.Set, 0, len(machines))

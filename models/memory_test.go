@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/internal/large"
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestEstimateMemory: what a replication keeps lies within a factor of two of the
@@ -15,7 +15,7 @@ import (
 // everybody's.
 func TestEstimateMemory(t *testing.T) {
 	effort.Slow(t)
-	for name, spec := range map[string]*scenarios.Spec{
+	for name, spec := range map[string]*scenario.Spec{
 		"many members": parsed(t, "members", []byte(large.Members(500))),
 		"many topics":  parsed(t, "topics", []byte(large.Topics(300))),
 		"many records": embedded(t, "healthy-10000", "replications=1"),

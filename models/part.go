@@ -6,12 +6,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // SimulatePart runs some of a scenario's replications, which part.Merge puts together with the
 // others. When ctx ends early it returns what is done so far, together with ctx's error.
-func SimulatePart(ctx context.Context, spec *scenarios.Spec, options Options, span part.Span) (*part.Recorder, error) {
+func SimulatePart(ctx context.Context, spec *scenario.Spec, options Options, span part.Span) (*part.Recorder, error) {
 	name, err := ChoosePlane(spec, options.Plane)
 	if err != nil {
 		return nil, err

@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // batchBudget is how many events a replication may have for the batch plane to be
@@ -16,7 +16,7 @@ const batchBudget = 20e6
 
 // ChoosePlane names the data plane that runs spec, or says in words for the user why none
 // can. By itself it takes the one that simulates every batch, as long as that ends soon.
-func ChoosePlane(spec *scenarios.Spec, asked string) (string, error) {
+func ChoosePlane(spec *scenario.Spec, asked string) (string, error) {
 	noBatch, noFlow := cannotBatch(spec), cannotFlow(spec)
 	switch asked {
 	case "batch":
@@ -43,16 +43,16 @@ func ChoosePlane(spec *scenarios.Spec, asked string) (string, error) {
 }
 
 // cannotBatch says why the batch plane cannot run a scenario.
-func cannotBatch(spec *scenarios.Spec) error {
-	if lacking := spec.UnsupportedBy(scenarios.BatchPlane); len(lacking) > 0 {
+func cannotBatch(spec *scenario.Spec) error {
+	if lacking := spec.UnsupportedBy(scenario.BatchPlane); len(lacking) > 0 {
 		return fmt.Errorf("scenario %s: %s", spec.Name, lacking[0].Message)
 	}
 	return checkSharing(spec)
 }
 
 // cannotFlow says why a scenario cannot run as a day.
-func cannotFlow(spec *scenarios.Spec) error {
-	if lacking := spec.UnsupportedBy(scenarios.FlowPlane); len(lacking) > 0 {
+func cannotFlow(spec *scenario.Spec) error {
+	if lacking := spec.UnsupportedBy(scenario.FlowPlane); len(lacking) > 0 {
 		return fmt.Errorf("scenario %s: %s", spec.Name, lacking[0].Message)
 	}
 	if what, line := flow.Lacks(spec); what != "" {
@@ -63,9 +63,9 @@ func cannotFlow(spec *scenarios.Spec) error {
 
 // cannotBoth says why no plane runs a scenario by itself: noBatch, or what no day has beside what is too
 // large for batches, or for a day alone.
-func cannotBoth(spec *scenarios.Spec, noBatch error, large string) error {
+func cannotBoth(spec *scenario.Spec, noBatch error, large string) error {
 	what, line := flow.Lacks(spec)
-	lacking := spec.UnsupportedBy(scenarios.BatchPlane)
+	lacking := spec.UnsupportedBy(scenario.BatchPlane)
 	switch {
 	case what != "" && len(lacking) > 0:
 		p := lacking[0]
@@ -75,16 +75,16 @@ func cannotBoth(spec *scenarios.Spec, noBatch error, large string) error {
 	case noBatch != nil:
 		return noBatch
 	case what == "": // what no day has is a part of the language
-		p := spec.UnsupportedBy(scenarios.FlowPlane)[0]
+		p := spec.UnsupportedBy(scenario.FlowPlane)[0]
 		what, _, _ = strings.Cut(strings.TrimPrefix(p.Message, "not yet supported: a day with "), "; ")
 		line = p.Line
 	}
-	return scenarios.Problem{File: spec.Source, Line: line, Column: 1, Message: fmt.Sprintf(
+	return scenario.Problem{File: spec.Source, Line: line, Column: 1, Message: fmt.Sprintf(
 		"%s can only be simulated batch by batch, which takes long for %s; leave it out, simulate a shorter time or lower rates, or force it with --plane batch", what, large)}
 }
 
 // tooLarge says what of a scenario the batch plane does not take by itself; "": nothing.
-func tooLarge(spec *scenarios.Spec) string {
+func tooLarge(spec *scenario.Spec) string {
 	if partitions := countPartitions(spec); partitions > batchPartitions {
 		return fmt.Sprintf("%d partitions", partitions)
 	}
@@ -99,7 +99,7 @@ func tooLarge(spec *scenarios.Spec) string {
 // replication with so many.
 const batchPartitions = 20_000
 
-func countPartitions(spec *scenarios.Spec) int {
+func countPartitions(spec *scenario.Spec) int {
 	n := 0
 	for i := range spec.Topics {
 		n += spec.Topics[i].Partitions
@@ -112,7 +112,7 @@ const maxSharing = 64
 
 // checkSharing refuses more brokers on one shared disk than the host model has
 // room for.
-func checkSharing(spec *scenarios.Spec) error {
+func checkSharing(spec *scenario.Spec) error {
 	shared := 0
 	for i := range spec.Clusters[0].Brokers {
 		if spec.Clusters[0].Brokers[i].Hardware.DiskShared {
@@ -127,7 +127,7 @@ func checkSharing(spec *scenarios.Spec) error {
 }
 
 // Grid is the common grid of a scenario's time lines, which measured runs share.
-func Grid(spec *scenarios.Spec) (result.Grid, error) {
+func Grid(spec *scenario.Spec) (result.Grid, error) {
 	plane, err := batch.New(spec)
 	if err != nil {
 		return result.Grid{}, err

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // day is far beyond the batch plane.
@@ -64,7 +65,7 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 		{"consumers.g.state", "{size: 1 GB}", "a group with state can be simulated as a day only, and the fault add_partitions (line 7) only batch by batch"},
 		{"producers.p.rate", "1M/s", "apart.yaml:7:1: the fault add_partitions can only be simulated batch by batch, which takes long for about"},
 	} {
-		spec, problems := scenarios.Parse("apart.yaml", []byte(text), []scenarios.Override{{Path: c.path, Value: c.value}})
+		spec, problems := scenarios.Parse("apart.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -8,10 +8,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // twoPods has 6 consumers that process 10 records/s each.
@@ -28,7 +28,7 @@ consumers: [{group: g, topics: [t], members: 2, concurrency: 3, processing: {tim
 
 func simulatePods(t *testing.T, model string, sets ...string) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.ParseFiles("pods.yaml", []byte(twoPods), overridesOf(t, sets), nil)
+	spec, problems := parse.Scenario("pods.yaml", []byte(twoPods), parse.Options{Overrides: overridesOf(t, sets)})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

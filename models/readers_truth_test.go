@@ -11,14 +11,15 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // groupOnBothPlanes runs a scenario batch by batch and as a day, with other seeds.
-func groupOnBothPlanes(t *testing.T, text string, runs int, overrides ...scenarios.Override) (truth, day *result.Set) {
+func groupOnBothPlanes(t *testing.T, text string, runs int, overrides ...scenario.Override) (truth, day *result.Set) {
 	t.Helper()
 	sets := make([]*result.Set, 2)
 	for i, plane := range []string{"batch", "flow"} {
-		overrides := append([]scenarios.Override{{Path: "replications", Value: fmt.Sprint(runs)}, {Path: "seed", Value: fmt.Sprint(i + 1)}}, overrides...)
+		overrides := append([]scenario.Override{{Path: "replications", Value: fmt.Sprint(runs)}, {Path: "seed", Value: fmt.Sprint(i + 1)}}, overrides...)
 		spec, problems := scenarios.Parse("group.yaml", []byte(text), overrides)
 		if len(problems) > 0 {
 			t.Fatal(problems)
@@ -53,7 +54,7 @@ faults:
 		{"before_processing", dies, "records.lost.skipped", "records.duplicated.consumed"},
 		{"after_processing", another, "records.duplicated.consumed", "records.lost.skipped"},
 	} {
-		truth, day := groupOnBothPlanes(t, group+c.fault, 20, scenarios.Override{Path: "consumers.g.commit", Value: c.commit})
+		truth, day := groupOnBothPlanes(t, group+c.fault, 20, scenario.Override{Path: "consumers.g.commit", Value: c.commit})
 		v := compareMeans(valuesOfDay(truth, c.costs), valuesOfDay(day, c.costs), 0.2)
 		t.Logf("%s: %s: %s", c.commit, c.costs, v.words)
 		if v.apart || stat.Mean(valuesOfDay(day, c.costs), nil) < 100 {
@@ -81,7 +82,7 @@ faults:
   - {at: 10 s, kind: consumer_stop, target: member 2 of g, duration: 60 s}
 `
 	for _, reset := range []string{"earliest", "latest"} {
-		truth, day := groupOnBothPlanes(t, group, 6, scenarios.Override{Path: "consumers.g.config", Value: "{auto.offset.reset: " + reset + "}"})
+		truth, day := groupOnBothPlanes(t, group, 6, scenario.Override{Path: "consumers.g.config", Value: "{auto.offset.reset: " + reset + "}"})
 		// With latest the group passes over what is left, most of which is deleted soon after:
 		// the truth model calls that lost by retention, a day does not look again.
 		never := func(set *result.Set) []float64 {

@@ -9,9 +9,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestRegressions runs the scenarios that the models once got wrong and checks their `expect:`
@@ -41,7 +42,7 @@ func TestRegressions(t *testing.T) {
 }
 
 // runRegression simulates a scenario of testdata/regressions, with overrides as in --set.
-func runRegression(t *testing.T, name string, sets ...string) (*scenarios.Spec, *result.Set) {
+func runRegression(t *testing.T, name string, sets ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
 	dir := filepath.Join("testdata", "regressions")
 	read := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(dir, name)) }
@@ -49,7 +50,7 @@ func runRegression(t *testing.T, name string, sets ...string) (*scenarios.Spec, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := scenarios.ParseFiles(name+".yaml", source, overridesOf(t, sets), read)
+	spec, problems := parse.Scenario(name+".yaml", source, parse.Options{Overrides: overridesOf(t, sets), ReadFile: read})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Days of an hour and of twenty minutes, which the truth model can simulate whole. The store does 100 calls a second.
@@ -90,10 +91,10 @@ func TestDaysOfServicesAgainstTruth(t *testing.T) {
 		}
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			var sets []scenarios.Override
+			var sets []scenario.Override
 			for _, s := range c.sets {
 				path, value, _ := strings.Cut(s, "=")
-				sets = append(sets, scenarios.Override{Path: path, Value: value})
+				sets = append(sets, scenario.Override{Path: path, Value: value})
 			}
 			truth, day := groupOnBothPlanes(t, c.text, effort.Choose(2, 2, 12), sets...)
 			for _, m := range c.judged {
@@ -135,7 +136,7 @@ func TestWhatADayOfServicesRefuses(t *testing.T) {
 		{"flow", "requests.devices.rate.peak", "200000/s", "more than 250,000 calls a second"},
 		{"years", "duration", "8760 h", "years with services"},
 	} {
-		spec, problems := scenarios.Parse("day.yaml", []byte(queuedDay), []scenarios.Override{{Path: c.path, Value: c.value}})
+		spec, problems := scenarios.Parse("day.yaml", []byte(queuedDay), []scenario.Override{{Path: c.path, Value: c.value}})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

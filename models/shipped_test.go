@@ -13,13 +13,15 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // embedded parses an embedded scenario, with overrides as of --set.
-func embedded(t *testing.T, name string, sets ...string) *scenarios.Spec {
+func embedded(t *testing.T, name string, sets ...string) *scenario.Spec {
 	t.Helper()
 	e, ok := scenarios.ByName(name)
 	if !ok {
@@ -29,11 +31,11 @@ func embedded(t *testing.T, name string, sets ...string) *scenarios.Spec {
 }
 
 // overridesOf parses arguments of --set.
-func overridesOf(t *testing.T, sets []string) []scenarios.Override {
+func overridesOf(t *testing.T, sets []string) []scenario.Override {
 	t.Helper()
-	overrides := make([]scenarios.Override, 0, len(sets))
+	overrides := make([]scenario.Override, 0, len(sets))
 	for _, text := range sets {
-		o, err := scenarios.ParseOverride(text)
+		o, err := parse.ParseOverride(text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -43,7 +45,7 @@ func overridesOf(t *testing.T, sets []string) []scenarios.Override {
 }
 
 // parsed parses a scenario, with overrides as of --set.
-func parsed(t *testing.T, name string, source []byte, sets ...string) *scenarios.Spec {
+func parsed(t *testing.T, name string, source []byte, sets ...string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse(name, source, overridesOf(t, sets))
 	for _, p := range problems {
@@ -56,7 +58,7 @@ func parsed(t *testing.T, name string, source []byte, sets ...string) *scenarios
 }
 
 // simulate runs a scenario; the ledger of each replication is checked on the way.
-func simulate(t *testing.T, spec *scenarios.Spec, workers int) *result.Set {
+func simulate(t *testing.T, spec *scenario.Spec, workers int) *result.Set {
 	t.Helper()
 	set, err := models.Simulate(context.Background(), spec, models.Options{Workers: workers, Version: "test"})
 	if err != nil {
@@ -84,7 +86,7 @@ func TestShippedScenarios(t *testing.T) {
 				t.Error("it has no objectives")
 			}
 			if e.Name == "follower-kill-acks-1" { // see TestDeadFollowerDelaysConsumersUntilItIsFenced
-				spec.Expect = slices.DeleteFunc(spec.Expect, func(o scenarios.Objective) bool { return o.Expression == "max(delivery.latency) < 11 s" })
+				spec.Expect = slices.DeleteFunc(spec.Expect, func(o scenario.Objective) bool { return o.Expression == "max(delivery.latency) < 11 s" })
 			}
 			if len(spec.Expect) == 0 {
 				t.Error("it expects nothing of the model")
@@ -164,9 +166,9 @@ func cheaperThan(name string) string {
 
 // endsBeforeRejoin reports whether a scenario's load ends so soon after a broker returns that a run can end before
 // the broker is back in the ISR.
-func endsBeforeRejoin(spec *scenarios.Spec) bool {
+func endsBeforeRejoin(spec *scenario.Spec) bool {
 	const rejoin = 20 * time.Second // to start, to register once the old session has expired, and to catch up
-	return slices.ContainsFunc(spec.Faults, func(f scenarios.Fault) bool {
+	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		returnsLate := f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
 		return f.Kind.HitsServers() && (returnsLate || f.Process != nil) // a random fault can come at any time
 	})
@@ -194,7 +196,7 @@ func trapOf(name string) []string {
 // asExpected runs a scenario and holds it against what it expects: one replication must not
 // fail. Where that is to be settled there are six, the fewest that an interval can be given of, and
 // if they leave something open the scenario runs as it is shipped.
-func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenarios.Spec, stock *impact.Stock, settled bool) *result.Set {
+func asExpected(t *testing.T, e scenarios.EmbeddedScenario, spec *scenario.Spec, stock *impact.Stock, settled bool) *result.Set {
 	t.Helper()
 	n := min(spec.Replications, effort.Choose(1, 1, spec.Replications))
 	if settled {
@@ -226,7 +228,7 @@ const fewIncidents = 12
 
 // checkVerdicts: whoever runs a scenario as it is shipped learns whether its objectives are met,
 // and none is green while it loses records.
-func checkVerdicts(t *testing.T, spec *scenarios.Spec, set *result.Set) {
+func checkVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
 	const unanswered = 98
 	code := objectives.ExitCode(objectives.Judge(set, spec))
@@ -251,7 +253,7 @@ func checkVerdicts(t *testing.T, spec *scenarios.Spec, set *result.Set) {
 }
 
 // checkBounds holds every replication against what its faults can have cost, and its scenario can.
-func checkBounds(t *testing.T, spec *scenarios.Spec, set *result.Set) {
+func checkBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
 	lost, most := valuesOf(t, set, "records.lost.acked"), valuesOf(t, set, "loss.bound.acked")
 	for i := range lost {

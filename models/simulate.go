@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -45,7 +45,7 @@ type Stock = impact.Stock
 // Simulate runs every replication of spec. The result does not depend on Workers.
 // When ctx ends early it returns what is done so far, in replication order and
 // marked partial, together with ctx's error.
-func Simulate(ctx context.Context, spec *scenarios.Spec, options Options) (*result.Set, error) {
+func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
 	name, err := ChoosePlane(spec, options.Plane)
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ type simulation struct {
 	done    int
 }
 
-func begin(spec *scenarios.Spec, name string, options Options) (*simulation, error) {
+func begin(spec *scenario.Spec, name string, options Options) (*simulation, error) {
 	plane, err := newPlane(spec, name, options)
 	if err != nil {
 		return nil, err
@@ -94,7 +94,7 @@ func begin(spec *scenarios.Spec, name string, options Options) (*simulation, err
 	return &simulation{plane: plane, options: options, builder: builder}, nil
 }
 
-func header(spec *scenarios.Spec, plane string, options Options, grid result.Grid) result.Header {
+func header(spec *scenario.Spec, plane string, options Options, grid result.Grid) result.Header {
 	return result.Header{
 		Version: options.Version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name,
 		SpecSHA256: spec.SHA256, Seed: spec.Seed, Grid: grid, About: result.AboutSpec(spec),
@@ -123,13 +123,13 @@ type plane struct {
 }
 
 // header is that of a result of this plane.
-func (p *plane) header(spec *scenarios.Spec, name string, options Options) result.Header {
+func (p *plane) header(spec *scenario.Spec, name string, options Options) result.Header {
 	h := header(spec, name, options, p.grid)
 	h.Approximations = p.approximations
 	return h
 }
 
-func newPlane(spec *scenarios.Spec, name string, options Options) (plane, error) {
+func newPlane(spec *scenario.Spec, name string, options Options) (plane, error) {
 	if options.Stock == nil {
 		options.Stock = &Stock{} // shared with the control runs
 	}
@@ -179,7 +179,7 @@ func watched(r runner, faultless control, options *Options) func(context.Context
 }
 
 // newMarket is where the runs of a day buy their prices.
-func newMarket(spec *scenarios.Spec, options Options) *impact.Market {
+func newMarket(spec *scenario.Spec, options Options) *impact.Market {
 	return impact.NewMarket(spec, impact.Options{
 		Workers: options.Workers, Incidents: options.Incidents, Progress: options.Prices, Stock: options.Stock,
 	})

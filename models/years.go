@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/years"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/years"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // yearIncidents is how many incidents of each kind years are made of, where nobody asks for more.
@@ -25,12 +25,12 @@ const mostIncidents = 200
 const leastYears = 30 * 24 * time.Hour
 
 // spansYears says whether a scenario asks what chance does in the long run.
-func spansYears(spec *scenarios.Spec) bool {
-	return spec.Duration >= leastYears && slices.ContainsFunc(spec.Faults, func(f scenarios.Fault) bool { return f.Process != nil })
+func spansYears(spec *scenario.Spec) bool {
+	return spec.Duration >= leastYears && slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
 }
 
 // cannotYears says why a scenario cannot be summed over years.
-func cannotYears(spec *scenarios.Spec) error {
+func cannotYears(spec *scenario.Spec) error {
 	if len(spec.Services) > 0 {
 		return fmt.Errorf("%s: not yet supported: years with services; leave them out, or simulate some days with --plane flow", spec.Source)
 	}
@@ -39,7 +39,7 @@ func cannotYears(spec *scenarios.Spec) error {
 		switch {
 		case f.Process == nil:
 			return fmt.Errorf("%s:%d: years are made of what comes at random, and this fault has a time; leave it out, or say how often it comes, as in process: exponential, mtbf: 4000 h", spec.Source, f.Line)
-		case f.Process.Duration.Mean == scenarios.Forever:
+		case f.Process.Duration.Mean == scenario.Forever:
 			return fmt.Errorf("%s:%d: over years what fails comes back, and this fault does not say when; write a duration, as in duration: 1 h", spec.Source, f.Line)
 		}
 	}
@@ -56,7 +56,7 @@ func cannotYears(spec *scenarios.Spec) error {
 }
 
 // simulateYears sums a scenario over incidents, and draws each of its replications from them.
-func simulateYears(ctx context.Context, spec *scenarios.Spec, options Options) (*result.Set, error) {
+func simulateYears(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
 	for incidents := max(yearIncidents, options.Incidents); ; incidents *= 2 {
 		set, err := sumYears(ctx, spec, options, incidents)
 		if err != nil || options.More == nil || options.More(set) <= set.Replications || incidents >= mostIncidents {
@@ -66,7 +66,7 @@ func simulateYears(ctx context.Context, spec *scenarios.Spec, options Options) (
 }
 
 // sumYears does so with as many incidents of each kind.
-func sumYears(ctx context.Context, spec *scenarios.Spec, options Options, incidents int) (*result.Set, error) {
+func sumYears(ctx context.Context, spec *scenario.Spec, options Options, incidents int) (*result.Set, error) {
 	study, err := studyYears(ctx, spec, options, incidents, nil)
 	if err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func sumYears(ctx context.Context, spec *scenarios.Spec, options Options, incide
 	return set, addCases(ctx, set.Years, study, spec, options, incidents)
 }
 
-func studyYears(ctx context.Context, spec *scenarios.Spec, options Options, incidents int, like *years.Study) (*years.Study, error) {
+func studyYears(ctx context.Context, spec *scenario.Spec, options Options, incidents int, like *years.Study) (*years.Study, error) {
 	market := func(incidents int) *impact.Market {
 		return impact.NewMarket(spec, impact.Options{
 			Workers: options.Workers, Incidents: incidents, Progress: options.Prices, Stock: options.Stock, Roughly: true,
@@ -101,12 +101,12 @@ func studyYears(ctx context.Context, spec *scenarios.Spec, options Options, inci
 }
 
 // addCases adds what would be with other rates of failures, and without mistakes of people.
-func addCases(ctx context.Context, y *result.Years, study *years.Study, spec *scenarios.Spec, options Options, incidents int) error {
+func addCases(ctx context.Context, y *result.Years, study *years.Study, spec *scenario.Spec, options Options, incidents int) error {
 	if spec.HasFleet() {
 		for _, x := range []struct {
 			name  string
-			rates scenarios.Rates
-		}{{"low rates of failures", scenarios.LowRates}, {"likely rates", scenarios.LikelyRates}, {"high rates", scenarios.HighRates}} {
+			rates scenario.Rates
+		}{{"low rates of failures", scenario.LowRates}, {"likely rates", scenario.LikelyRates}, {"high rates", scenario.HighRates}} {
 			other := study
 			if at := spec.AtRates(x.rates); at != spec {
 				var err error

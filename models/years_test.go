@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const disksDie = `scenario: disks-die
@@ -19,7 +20,7 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 100 B, config: {acks: a
 faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: disk_loss, duration: {exponential: 1 h}}]
 `
 
-func overYears(t *testing.T, text string, overrides ...scenarios.Override) *result.Set {
+func overYears(t *testing.T, text string, overrides ...scenario.Override) *result.Set {
 	t.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), overrides)
 	if len(problems) > 0 {

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func yearsFlag(name, usage string) *int { return flag.Int("years."+name, 0, usage) }
@@ -62,7 +62,7 @@ func TestIntervalsOfYearsCover(t *testing.T) {
 	found := make([][]result.Metric, len(names))
 	means := make([]float64, len(names))
 	for seed := range n {
-		set := overYears(t, brokersFreeze, scenarios.Override{Path: "seed", Value: fmt.Sprint(seed + 1)})
+		set := overYears(t, brokersFreeze, scenario.Override{Path: "seed", Value: fmt.Sprint(seed + 1)})
 		for i, name := range names {
 			m, _ := set.Metric(name)
 			found[i] = append(found[i], *m)

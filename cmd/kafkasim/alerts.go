@@ -14,7 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/reports/alerts/drill"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // alertsOptions are the flags of `kafkasim alerts`.
@@ -54,8 +55,8 @@ func (s *session) alertsCommand() *cobra.Command {
 }
 
 // check refuses flags that make no sense for a scenario.
-func (o *alertsOptions) check(spec *scenarios.Spec) (err error) {
-	o.Within, err = scenarios.ParseDuration(o.within)
+func (o *alertsOptions) check(spec *scenario.Spec) (err error) {
+	o.Within, err = quantity.ParseDuration(o.within)
 	if usual, wrong := time.ParseDuration(o.within); wrong == nil { // 5m, as Prometheus has it
 		o.Within, err = usual, nil
 	}
@@ -126,7 +127,7 @@ func (s *session) alerts(ctx context.Context, names []string, o *alertsOptions) 
 }
 
 // drill writes rules for a scenario or judges its own, and says how good they are.
-func (o *alertsOptions) drill(ctx context.Context, spec *scenarios.Spec) (text string, q *quality.Quality, err error) {
+func (o *alertsOptions) drill(ctx context.Context, spec *scenario.Spec) (text string, q *quality.Quality, err error) {
 	d, err := drill.New(ctx, spec, o.Options)
 	if err != nil {
 		return "", nil, err

@@ -8,7 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -28,8 +29,8 @@ type anyone struct {
 }
 
 // anyonesFiles are what the scenarios name beside them.
-func anyonesFiles() []scenarios.File {
-	return []scenarios.File{
+func anyonesFiles() []scenario.File {
+	return []scenario.File{
 		{Name: "traffic.csv", Text: "time,records/s\n00:00,200\n06:00,900\n12:00,2500\n18:00,1200\n24:00,200\n"},
 		{Name: "failures.csv", Text: "time,target\n20 s,broker 1\n50 s,broker 2\n3 h,broker 1\n"},
 	}
@@ -125,7 +126,7 @@ const mostEvents = 3e6
 
 // valid says whether a text is a scenario that some plane runs, and that is no larger than people write them.
 func (w *anyone) valid(text string) bool {
-	spec, problems := scenarios.ParseFiles("anyone.yaml", []byte(text), nil, scenarios.ReadFiles(anyonesFiles()))
+	spec, problems := parse.Scenario("anyone.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(anyonesFiles())})
 	if len(problems) > 0 || len(unrunnable(spec)) > 0 {
 		return false
 	}
@@ -138,7 +139,7 @@ func anyonesSettings() map[string][][]string {
 	known := map[string][][]string{}
 	row := regexp.MustCompile("(?m)^\\| `([a-z.]+)` \\| (?:`([^`]*)`|never)? \\|")
 	for _, place := range []string{"cluster.config", "topics.config", "producers.config", "consumers.config"} {
-		table, err := scenarios.Reference(place)
+		table, err := parse.Reference(place)
 		if err != nil {
 			panic(err)
 		}

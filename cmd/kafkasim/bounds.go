@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func (s *session) boundsCommand() *cobra.Command {
@@ -63,7 +63,7 @@ func (s *session) bounds(names, set []string, jsonTo string) error {
 
 // parseBounded parses a scenario that is to be bounded. What keeps several clusters from
 // being run keeps nobody from adding up what they move.
-func (t text) parseBounded() (*scenarios.Spec, []scenarios.Problem) {
+func (t text) parseBounded() (*scenario.Spec, []scenario.Problem) {
 	spec, problems := t.parse()
 	switch {
 	case spec == nil || len(problems) > 0 && len(spec.Clusters) == 1:
@@ -71,7 +71,7 @@ func (t text) parseBounded() (*scenarios.Spec, []scenarios.Problem) {
 	case len(spec.Clusters) > 1:
 		return spec, nil
 	}
-	return spec, spec.UnsupportedBy(scenarios.BatchPlane) // bounds are of what that one does
+	return spec, spec.UnsupportedBy(scenario.BatchPlane) // bounds are of what that one does
 }
 
 // A boundsReport is what the command says, as JSON has it.
@@ -86,7 +86,7 @@ type boundsReport struct {
 	Drains      []guarantee.Bound `json:"drains"`  // lag.drain, by group
 }
 
-func boundsOf(spec *scenarios.Spec) boundsReport {
+func boundsOf(spec *scenario.Spec) boundsReport {
 	r := boundsReport{
 		Scenario: spec.Name, SHA256: spec.SHA256, Doubts: spec.Doubts(), Assumptions: guarantee.Assumptions(),
 		Parts: guarantee.Parts(spec), Bounds: guarantee.Bounds(spec), Volumes: plan.Volumes(spec), Drains: []guarantee.Bound{},

@@ -18,7 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // browser is Debian's chromium. Without it the test is skipped, or fails where
@@ -126,7 +126,7 @@ func seen(t *testing.T, chromium, page string) map[int]sight {
 func likeKafka() program {
 	p := fakeProgram()
 	p.simulate = models.Simulate
-	p.measure = func(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
 		own := *spec
 		own.Replications, own.Seed = o.repetitions, o.seed
 		set, err := models.Simulate(ctx, &own, models.Options{Plane: "auto", Workers: 1, Version: version})

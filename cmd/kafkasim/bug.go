@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -38,7 +38,7 @@ func maskSecrets(arg string) string {
 		address.User = nil
 		return address.String()
 	}
-	if override, err := scenarios.ParseOverride(arg); err == nil && override.Secret() {
+	if override, err := parse.ParseOverride(arg); err == nil && override.Secret() {
 		return override.Path + "=********"
 	}
 	return arg

@@ -17,11 +17,11 @@ import (
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A healthMeasurer measures a healthy cluster for a calibration.
-type healthMeasurer func(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (calibrate.Measurement, error)
+type healthMeasurer func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (calibrate.Measurement, error)
 
 // calibrateFlags are the flags of `kafkasim calibrate`.
 type calibrateFlags struct {
@@ -172,7 +172,7 @@ func (s *session) healthyRuns(ctx context.Context, o *calibrateFlags) ([]calibra
 
 // fitOptions are those of a fit for the machine that this runs on, which begins
 // with a profile but for the number of cores.
-func fitOptions(base scenarios.Hardware, simulate models.Simulator, seed uint64, parallel int, from string) calibrate.Options {
+func fitOptions(base scenario.Hardware, simulate models.Simulator, seed uint64, parallel int, from string) calibrate.Options {
 	machine := calibrate.ThisMachine()
 	base.Cores = machine.Cores
 	return calibrate.Options{
@@ -214,7 +214,7 @@ func (s *session) writeProfile(p *calibrate.Profile, o *calibrateFlags, places m
 func (s *session) profile(name string) (*calibrate.Profile, error) {
 	source, err := s.files.read(name, maxSource)
 	if errors.Is(err, fs.ErrNotExist) {
-		shipped, found := scenarios.HardwareSource(name)
+		shipped, found := scenario.HardwareSource(name)
 		if !found {
 			return nil, usage(fmt.Errorf("there is no file and no profile %s", name))
 		}

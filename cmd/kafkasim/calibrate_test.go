@@ -17,17 +17,17 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // imagined stands for the simulator: every latency is a sum of the machine's
 // figures, another one at each operating point.
-func imagined(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+func imagined(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	return latencies(spec, spec.Clusters[0].Brokers[0].Hardware, result.Simulated)
 }
 
-func latencies(spec *scenarios.Spec, h *scenarios.Hardware, origin result.Origin) (*result.Set, error) {
+func latencies(spec *scenario.Spec, h *scenario.Hardware, origin result.Origin) (*result.Set, error) {
 	b := result.NewBuilder(result.Header{Origin: origin, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed, Version: version})
 	var names []string
 	for i := range spec.Producers {
@@ -56,7 +56,7 @@ func latencies(spec *scenarios.Spec, h *scenarios.Hardware, origin result.Origin
 
 // slowMachine is measured where a test says so: three times container's processor
 // time a request.
-func slowMachine(_ context.Context, spec *scenarios.Spec, o kafkaOptions) (calibrate.Measurement, error) {
+func slowMachine(_ context.Context, spec *scenario.Spec, o kafkaOptions) (calibrate.Measurement, error) {
 	h := *spec.Clusters[0].Brokers[0].Hardware
 	h.CPUPerRequest *= 3
 	own := *spec
@@ -168,7 +168,7 @@ func TestCalibrateRefusesWhatMakesNoSense(t *testing.T) {
 			t.Errorf("%v: exit code %d, stderr %q, want %d and %q", c.args, got.code, got.stderr, c.code, c.want)
 		}
 	}
-	failing := func(context.Context, *scenarios.Spec, kafkaOptions) (calibrate.Measurement, error) {
+	failing := func(context.Context, *scenario.Spec, kafkaOptions) (calibrate.Measurement, error) {
 		return calibrate.Measurement{}, errors.New("no container engine answers")
 	}
 	if got := calibration(failing, "--out", out); got.code != exitBroken || !strings.Contains(got.stderr, "no container engine answers") {

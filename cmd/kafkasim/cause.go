@@ -6,11 +6,11 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/advice"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/advice"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // cause keeps in a judged result how what is most pressing came about, and what helps.
@@ -36,11 +36,11 @@ func (l *looker) lab() *advice.Lab {
 			}
 			return told, err
 		},
-		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*eventlog.Story, error) {
+		Follow: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Story, error) {
 			told, _, err := models.Follow(ctx, changed, options, n)
 			return told, err
 		},
-		Again: func(ctx context.Context, changed *scenarios.Spec, n int, full bool) (*result.Set, error) {
+		Again: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 			if full {
 				return models.Again(ctx, changed, options, n)
 			}

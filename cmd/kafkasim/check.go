@@ -14,10 +14,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // checkOptions are the flags of `kafkasim check`.
@@ -97,9 +98,9 @@ func (o *checkOptions) refuse() error {
 // A candidate is a scenario to be checked.
 type candidate struct {
 	text   text
-	spec   *scenarios.Spec
-	before *scenarios.Spec // the baseline's; nil without
-	change *gate.Change    // nil for a scenario that the baseline does not have
+	spec   *scenario.Spec
+	before *scenario.Spec // the baseline's; nil without
+	change *gate.Change   // nil for a scenario that the baseline does not have
 }
 
 // check judges scenarios and writes the result everywhere it was asked for.
@@ -164,7 +165,7 @@ func readCandidates(texts []text) (candidates []candidate, broken []gate.Case, s
 	for _, t := range texts {
 		spec, problems := t.parse()
 		if len(problems) == 0 && first[spec.Name] != "" {
-			problems = []scenarios.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the name of %s; a baseline tells them apart by it", first[spec.Name])}}
+			problems = []scenario.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the name of %s; a baseline tells them apart by it", first[spec.Name])}}
 		}
 		if len(problems) > 0 {
 			c := gate.Case{Name: t.name, Source: t.name, Broken: true}
@@ -172,7 +173,7 @@ func readCandidates(texts []text) (candidates []candidate, broken []gate.Case, s
 				c.Findings = append(c.Findings, gate.Finding{Weight: gate.Fails, Words: p.Message, Line: p.Line})
 			}
 			broken = append(broken, c)
-			said += scenarios.RenderProblems(t.source, problems)
+			said += parse.RenderProblems(t.source, problems)
 			continue
 		}
 		first[spec.Name] = t.name

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/standard"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // standardFaults judges a scenario under the standard faults, a case for each. It fails where a
@@ -18,7 +18,7 @@ func (e *examiner) standardFaults(ctx context.Context, b *candidate, in *gate.In
 	cases, skipped := standard.Of(b.spec, b.text.read)
 	var before []standard.Case
 	if b.before != nil {
-		before, _ = standard.Of(b.before, scenarios.ReadFiles(b.change.Entry.Files))
+		before, _ = standard.Of(b.before, parse.ReadFiles(b.change.Entry.Files))
 	}
 	for _, words := range skipped {
 		e.notes = append(e.notes, b.spec.Name+": skipped "+words)

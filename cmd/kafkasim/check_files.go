@@ -13,7 +13,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -104,7 +105,7 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 }
 
 // specOf is the scenario of an entry.
-func specOf(e *gate.Entry) (*scenarios.Spec, error) {
+func specOf(e *gate.Entry) (*scenario.Spec, error) {
 	spec, err := keptSpec(e.Source, e.Text, e.Changes, e.Files)
 	if err != nil {
 		return nil, fmt.Errorf("the baseline's scenario cannot be read any more (%w); write it again with --update-baseline", err)
@@ -113,12 +114,12 @@ func specOf(e *gate.Entry) (*scenarios.Spec, error) {
 }
 
 // keptSpec is a scenario that was kept with its changes and with the files that it reads.
-func keptSpec(name, source string, set []string, files []scenarios.File) (*scenarios.Spec, error) {
+func keptSpec(name, source string, set []string, files []scenario.File) (*scenario.Spec, error) {
 	changes, err := overrides(set)
 	if err != nil {
 		return nil, err
 	}
-	spec, problems := text{name: name, source: []byte(source), changes: changes, read: scenarios.ReadFiles(files)}.parse()
+	spec, problems := text{name: name, source: []byte(source), changes: changes, read: parse.ReadFiles(files)}.parse()
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // falseAlarms is how often the figures of a whole set of scenarios may seem worse by chance.
@@ -92,8 +92,8 @@ func (e *examiner) runs(ctx context.Context, b *candidate, in *gate.Input) error
 
 // runBefore runs the baseline's scenario under the current names and with the current seed, so that
 // both versions share their random numbers.
-func (e *examiner) runBefore(ctx context.Context, b *candidate, aligned *scenarios.Spec, renamed bool, runs int) (*result.Set, error) {
-	run := func(spec scenarios.Spec) (*result.Set, error) {
+func (e *examiner) runBefore(ctx context.Context, b *candidate, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
+	run := func(spec scenario.Spec) (*result.Set, error) {
 		spec.Seed, spec.Replications = b.spec.Seed, runs
 		return e.once(ctx, &spec, b.spec.Name+" as it was", nil)
 	}
@@ -115,7 +115,7 @@ func (e *examiner) runBefore(ctx context.Context, b *candidate, aligned *scenari
 }
 
 // judged is a result with the verdicts of a scenario's objectives. The result itself keeps its own.
-func judged(set *result.Set, spec *scenarios.Spec) *result.Set {
+func judged(set *result.Set, spec *scenario.Spec) *result.Set {
 	own := *set
 	objectives.Judge(&own, spec)
 	return &own
@@ -123,7 +123,7 @@ func judged(set *result.Set, spec *scenarios.Spec) *result.Set {
 
 // settle runs a scenario as often as its verdicts need, in doublings, while there is time. first
 // is the result of as many runs as the scenario asks for.
-func (e *examiner) settle(ctx context.Context, spec *scenarios.Spec, pair bool) (set, first *result.Set, err error) {
+func (e *examiner) settle(ctx context.Context, spec *scenario.Spec, pair bool) (set, first *result.Set, err error) {
 	begun := time.Now()
 	until := begun.Add(time.Until(e.ends) / time.Duration(e.left)) // each scenario has its share of what is left
 	more := func(done *result.Set) int {
@@ -168,8 +168,8 @@ func settled(objectives []result.ObjectiveResult, n int) bool {
 }
 
 // once runs a scenario until it is done or time is up. More says how many runs there shall be.
-func (e *examiner) once(ctx context.Context, spec *scenarios.Spec, called string, more func(*result.Set) int) (*result.Set, error) {
-	if err := planes([]*scenarios.Spec{spec}, e.o.plane); err != nil {
+func (e *examiner) once(ctx context.Context, spec *scenario.Spec, called string, more func(*result.Set) int) (*result.Set, error) {
+	if err := planes([]*scenario.Spec{spec}, e.o.plane); err != nil {
 		return nil, err
 	}
 	limited, cancel := context.WithDeadline(ctx, e.ends)

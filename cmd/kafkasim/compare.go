@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // compareOptions are the flags of `kafkasim compare`.
@@ -250,7 +250,7 @@ func (s *session) writeForms(o *compareOptions, out map[string]*file, f forms) e
 }
 
 // planes returns an error if a side cannot be run on the plane.
-func planes(specs []*scenarios.Spec, plane string) error {
+func planes(specs []*scenario.Spec, plane string) error {
 	for _, spec := range specs {
 		if _, err := models.ChoosePlane(spec, plane); err != nil {
 			return &codedError{exitInvalid, err}

@@ -2,11 +2,11 @@ package main
 
 import (
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // monthlyPrice is what a scenario's own cluster costs per month on AWS; 0 if it cannot be priced.
-func monthlyPrice(spec *scenarios.Spec) float64 {
+func monthlyPrice(spec *scenario.Spec) float64 {
 	o := usualPlan()
 	q, err := o.questionOf(spec)
 	if err != nil {

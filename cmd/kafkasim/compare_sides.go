@@ -8,18 +8,18 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // A side is one of the two that are compared: a result, or a scenario to run.
 type side struct {
 	compare.Input
-	text     text            // of a scenario
-	spec     *scenarios.Spec // to be run; nil for a result that was read
-	progress string          // what it is called while it runs; "": by its scenario's name
+	text     text           // of a scenario
+	spec     *scenario.Spec // to be run; nil for a result that was read
+	progress string         // what it is called while it runs; "": by its scenario's name
 }
 
 // readSides reads both sides, and makes those that are scenarios fit to be compared:
@@ -108,7 +108,7 @@ func refuseChanges(sides []side, own [][]string, o *compareOptions) error {
 
 // parseSides parses the sides that are scenarios, with their changes, or prints all
 // the problems of both and ends the program.
-func (s *session) parseSides(sides []side) ([]*scenarios.Spec, error) {
+func (s *session) parseSides(sides []side) ([]*scenario.Spec, error) {
 	var toRun []*side
 	var texts []text
 	for i := range sides {

@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // compareTenants runs a scenario without its quotas, with them, and each of its tenants alone.
@@ -62,7 +62,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 }
 
 // sharedCluster reads the scenario whose tenants are compared.
-func (s *session) sharedCluster(names []string, o *compareOptions) (text, *scenarios.Spec, error) {
+func (s *session) sharedCluster(names []string, o *compareOptions) (text, *scenario.Spec, error) {
 	switch {
 	case len(names) > 1:
 		return text{}, nil, usage(fmt.Errorf("unexpected argument %s: --tenants takes the place of B", names[1]))
@@ -87,7 +87,7 @@ func (s *session) sharedCluster(names []string, o *compareOptions) (text, *scena
 }
 
 // ways are the clusters to run, and what there is to know of them.
-func ways(scenario text, spec *scenarios.Spec, all []scenarios.Tenant) (runs []tenants.Run, notes []string) {
+func ways(scenario text, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.Run, notes []string) {
 	runs = []tenants.Run{{Way: tenants.Shared, Spec: spec.WithoutQuotas()}}
 	notes = []string{"An island has the same machines and faults, and as many brokers as its tenant's peak takes with one of them lost."}
 	if spec.HasQuotas() {
@@ -107,7 +107,7 @@ func ways(scenario text, spec *scenarios.Spec, all []scenarios.Tenant) (runs []t
 }
 
 // island is a tenant on as many brokers as it needs by the arithmetic of plan.
-func island(scenario text, spec *scenarios.Spec, t *scenarios.Tenant) (*scenarios.Spec, error) {
+func island(scenarioText text, spec *scenario.Spec, t *scenario.Tenant) (*scenario.Spec, error) {
 	o, c := usualPlan(), &spec.Clusters[0]
 	o.survive = "broker"
 	q, err := o.questionOf(spec.Alone(t))
@@ -127,12 +127,12 @@ func island(scenario text, spec *scenarios.Spec, t *scenarios.Tenant) (*scenario
 	if n == len(c.Founders()) {
 		return spec.Alone(t), nil
 	}
-	scenario.changes = append(slices.Clip(scenario.changes), scenarios.Override{Path: "cluster.brokers", Value: strconv.Itoa(n)})
-	resized, problems := scenario.parse()
+	scenarioText.changes = append(slices.Clip(scenarioText.changes), scenario.Override{Path: "cluster.brokers", Value: strconv.Itoa(n)})
+	resized, problems := scenarioText.parse()
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("with %d brokers, %s", n, problems[0].Message)
 	}
-	if machine.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers), func(x scenarios.Broker) bool { return *x.Hardware != *machine }) {
+	if machine.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers), func(x scenario.Broker) bool { return *x.Hardware != *machine }) {
 		return nil, errors.New("its brokers do not each have a machine of the cluster's hardware")
 	}
 	return resized.Alone(t), nil

@@ -12,10 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mostVaried is how many runs of a scenario a table holds: nobody reads more rows.
@@ -29,7 +30,7 @@ type trial struct {
 	values  []string // by key, as the user gave them
 	changes []string // PATH=VALUE that they come to
 	said    string   // the values with their keys, as the user gave them
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 }
 
 func varyFlag(cmd *cobra.Command, vary *[]string) {
@@ -61,7 +62,7 @@ func trials(all []string) (keys []string, out []trial, err error) {
 			return nil, nil, usage(fmt.Errorf("--vary %s: write PATH=VALUE,VALUE, as in producers.playback.config.acks=1,all", text))
 		}
 		values, err := vary.Split(list)
-		secret := func(value string) bool { return scenarios.Override{Path: key, Value: value}.Secret() }
+		secret := func(value string) bool { return scenario.Override{Path: key, Value: value}.Secret() }
 		switch {
 		case secret(list) || slices.ContainsFunc(values, secret):
 			return nil, nil, usage(fmt.Errorf("--vary %s: a password or a private key changes nothing in a run; vary something else", key))
@@ -180,7 +181,7 @@ func kinds(scenario text, set, keys []string, tries []trial) (notes []string, er
 	if scenario.changes, err = overrides(set); err != nil {
 		return nil, err
 	}
-	spec, problems := scenarios.ParseFiles(scenario.name, scenario.source, scenario.changes, scenario.read)
+	spec, problems := parse.Scenario(scenario.name, scenario.source, parse.Options{Overrides: scenario.changes, ReadFile: scenario.read})
 	if len(problems) > 0 {
 		return nil, nil
 	}
@@ -213,7 +214,7 @@ func (s *session) parseTrials(scenario text, set []string, tries []trial, o *com
 		}
 		scenario.changes = changes
 		spec, problems := scenario.parse()
-		said[i] = scenarios.RenderProblems(scenario.source, problems)
+		said[i] = parse.RenderProblems(scenario.source, problems)
 		if len(problems) == 0 {
 			err := o.years.overOne(&spec)
 			if err == nil {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const yearToCompare = `scenario: small
@@ -26,12 +26,12 @@ consumers: [{group: g, topics: [t], members: 3, processing: {time: 0.1 ms}}]
 
 // sumsOfYears simulates nothing: acks=all takes longer and loses less, and with three copies nothing was seen to
 // be lost.
-func sumsOfYears(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+func sumsOfYears(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	set := partial(spec, spec.Replications)
 	set.Partial, set.Plane, set.About = false, "years", result.AboutSpec(spec)
 	nines := result.Metric{Name: "durability.acked.nines", Kind: result.Ratio, Mean: 5.2, CI95: result.Interval{Low: 5.1, High: 5.4}}
 	set.Years = &result.Years{Span: 1, Latency: result.YearLatency{Median: 0.002, P99: 0.005}}
-	if spec.Producers[0].Config.Acks == scenarios.AcksAll {
+	if spec.Producers[0].Config.Acks == scenario.AcksAll {
 		set.Years.Latency.P99, nines.Mean, nines.CI95 = 0.009, 7.1, result.Interval{Low: 6.6, High: 7.7}
 		if spec.Topics[0].ReplicationFactor > 2 {
 			nines.Mean, nines.CI95, nines.Bound = 9.5, result.Interval{Low: 9.5, High: math.NaN()}, true

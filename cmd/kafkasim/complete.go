@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // complete lets a shell complete the names of embedded scenarios, beside files, for each command that
@@ -56,7 +58,7 @@ func (s *session) completePaths(_ *cobra.Command, args []string, _ string) ([]st
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	var paths []string
-	for _, path := range scenarios.Paths(t.source) {
+	for _, path := range parse.Paths(t.source) {
 		paths = append(paths, path+"=")
 	}
 	return paths, cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
@@ -65,7 +67,7 @@ func (s *session) completePaths(_ *cobra.Command, args []string, _ string) ([]st
 // completeMetrics completes --metric.
 func completeMetrics(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	var names []string
-	for _, m := range scenarios.Metrics() {
+	for _, m := range scenario.Metrics() {
 		names = append(names, m.Name+"\t"+m.Meaning)
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp

@@ -18,7 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestDocs copies each command of README.md and docs/ into a shell, page by page and in the page's
@@ -303,7 +303,7 @@ func docsMain() {
 		os.Args = append(os.Args, few[os.Args[1]])
 	}
 	p := program{simulatePart: partWithinMemory, measurable: measurable, getenv: os.Getenv}
-	p.simulate = func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		if plane, err := models.ChoosePlane(spec, o.Plane); err == nil && plane != "batch" {
 			return &result.Set{Header: result.Header{Version: version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name}, Replications: spec.Replications}, nil
 		}

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/trace"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -151,7 +151,7 @@ func (o *followOptions) happened(set *result.Set) (found []subject, missing [][]
 // A looker runs replications of a run once more, by themselves, and writes down what
 // happens in them: one is kept at a time, for they are large.
 type looker struct {
-	spec *scenarios.Spec
+	spec *scenario.Spec
 	set  *result.Set
 	run  runOptions
 	from *models.Stock // what the run's days have simulated

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // names lists a folder.
@@ -194,7 +194,7 @@ func TestUnwritableIsSaidAtOnce(t *testing.T) {
 
 // TestAResultWithAMarkIsRead: editors and shells of Windows begin a file with one, or write UTF-16.
 func TestAResultWithAMarkIsRead(t *testing.T) {
-	got := execute(func(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		return partial(spec, 2), nil
 	}, "run", "leader-crash-acks-1", "--json", "-", "--quiet")
 	path := filepath.Join(t.TempDir(), "result.json")

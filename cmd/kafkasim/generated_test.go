@@ -22,7 +22,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/shrink"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const scenarioFile = "generated.yaml"
@@ -84,12 +84,12 @@ func newSearch(t *testing.T, name string) *search {
 	if err != nil {
 		t.Fatal(err)
 	}
-	target := generate.Target{Model: name, Accepts: func(spec *scenarios.Spec) error {
+	target := generate.Target{Model: name, Accepts: func(spec *scenario.Spec) error {
 		_, err := models.ChoosePlane(spec, name)
 		return cmp.Or(err, checkAlertsSupported(spec, name))
 	}}
 	if name == "plan" {
-		target = generate.Target{Model: "batch", Accepts: func(spec *scenarios.Spec) error {
+		target = generate.Target{Model: "batch", Accepts: func(spec *scenario.Spec) error {
 			if problems := spec.Unrunnable(); len(problems) > 0 {
 				return errors.New(problems[0].Message)
 			}
@@ -163,10 +163,10 @@ func (s *search) checkAnswered(t *testing.T, scenario generate.Scenario, command
 	}
 }
 
-func writeScenario(t *testing.T, files []scenarios.File, text string) (dir string) {
+func writeScenario(t *testing.T, files []scenario.File, text string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	for _, f := range append(slices.Clone(files), scenarios.File{Name: scenarioFile, Text: text}) {
+	for _, f := range append(slices.Clone(files), scenario.File{Name: scenarioFile, Text: text}) {
 		if err := os.WriteFile(filepath.Join(dir, f.Name), []byte(f.Text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -195,7 +195,7 @@ var (
 
 // tryCommand runs a command on a scenario in a process of its own. It returns an error unless the
 // command gives an answer, within the limits and without a misprinted number.
-func tryCommand(t *testing.T, files []scenarios.File, text string, args ...string) (output string, err error) {
+func tryCommand(t *testing.T, files []scenario.File, text string, args ...string) (output string, err error) {
 	t.Helper()
 	// The limit on address space ends a runaway process before the machine has no memory left.
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func (s *session) initCommand() *cobra.Command {
@@ -93,7 +94,7 @@ func (s *session) initFile(path string, text []byte) error {
 	if err := f.commit(text); err != nil {
 		return err
 	}
-	if _, problems := scenarios.ParseFiles(path, text, nil, s.filesBeside(path)); len(problems) > 0 {
+	if _, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.filesBeside(path)}); len(problems) > 0 {
 		s.say("%s is written; fill in what it marks, then `kafkasim run %s` runs it", path, result.Quoted(path))
 		return nil
 	}

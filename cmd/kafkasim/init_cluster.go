@@ -17,7 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/describe"
 	"github.com/kafkasim/kafkasim/harness/login"
 	"github.com/kafkasim/kafkasim/harness/monitor"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
 // A fromCluster says which cluster to describe, and how long to look at it.
@@ -155,7 +155,7 @@ func (s *session) past(from *fromCluster, target string) (*past, error) {
 		return nil, err
 	}
 	var err error
-	if p.long, err = scenarios.ParseDuration(cmp.Or(from.past, "1d")); err != nil || p.long < time.Hour || p.long > 14*24*time.Hour {
+	if p.long, err = quantity.ParseDuration(cmp.Or(from.past, "1d")); err != nil || p.long < time.Hour || p.long > 14*24*time.Hour {
 		return nil, usage(fmt.Errorf("--past %q is no time from 1h to 14d", from.past))
 	}
 	var token []byte

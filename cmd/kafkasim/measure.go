@@ -9,13 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A measurer runs a scenario on real Kafka, as measureKafka does.
-type measurer func(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (*result.Set, error)
+type measurer func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error)
 
 // kafkaOptions are what every command takes that runs real Kafka.
 type kafkaOptions struct {

@@ -11,26 +11,26 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // withinMemory runs fewer replications at a time than was asked for where this machine
 // has no memory for them. The result does not depend on it.
 func withinMemory(simulate models.Simulator) models.Simulator {
-	return func(ctx context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
+	return func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 		options.Workers = workersFor(spec, options)
 		return simulate(ctx, spec, options)
 	}
 }
 
 // partWithinMemory is withinMemory for a part.
-func partWithinMemory(ctx context.Context, spec *scenarios.Spec, options models.Options, span part.Span) (*part.Recorder, error) {
+func partWithinMemory(ctx context.Context, spec *scenario.Spec, options models.Options, span part.Span) (*part.Recorder, error) {
 	options.Workers = workersFor(spec, options)
 	return models.SimulatePart(ctx, spec, options, span)
 }
 
-func workersFor(spec *scenarios.Spec, options models.Options) int {
+func workersFor(spec *scenario.Spec, options models.Options) int {
 	if plane, err := models.ChoosePlane(spec, options.Plane); err == nil && plane != "batch" {
 		return options.Workers // days and years keep no records
 	}

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result/part"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func (s *session) mergeCommand() *cobra.Command {
@@ -95,7 +95,7 @@ func (s *session) readParts(names []string) ([]*part.Part, error) {
 }
 
 // specOfParts is the scenario of a run, for its objectives.
-func specOfParts(run *part.Run) (*scenarios.Spec, error) {
+func specOfParts(run *part.Run) (*scenario.Spec, error) {
 	about := &run.Header.About
 	spec, err := keptSpec(run.Header.Scenario, about.Text, about.Overrides, run.Files)
 	if err != nil {

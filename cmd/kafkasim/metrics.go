@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // metric is one of the catalogue in `kafkasim metrics --json`.
@@ -39,7 +39,7 @@ func (s *session) metricsCommand() *cobra.Command {
 
 func catalogue() []metric {
 	var all []metric
-	for _, m := range scenarios.Metrics() {
+	for _, m := range scenario.Metrics() {
 		all = append(all, metric{m.Name, m.Unit, m.Kind.String(), m.Labels, m.Meaning})
 	}
 	return all

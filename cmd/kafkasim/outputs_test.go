@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // folderOf is a folder with files of a user, and this process in it.
@@ -37,7 +37,7 @@ producers: [{name: playback, topic: events, rate: 20/s, record_size: 1 KiB, clie
 // usersFiles are one of each kind that commands read.
 func usersFiles(t *testing.T) map[string]string {
 	t.Helper()
-	profile, _ := scenarios.HardwareSource("container")
+	profile, _ := scenario.HardwareSource("container")
 	all := map[string]string{
 		"small.yaml": smallScenario, "server.properties": "min.insync.replicas=2\n", "profile.yaml": string(profile),
 		"own.yaml": "currency: EUR\nregion: here\npriced: 2026-12-01\nmachines:\n  - {name: rack-server, cores: 32, speed: 1.2, page_cache: 100 GiB, " +
@@ -62,7 +62,7 @@ func usersFiles(t *testing.T) map[string]string {
 }
 
 // oneRun is a simulator in which nothing happens.
-func oneRun(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+func oneRun(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	set := partial(spec, spec.Replications)
 	set.Partial = false
 	return set, nil
@@ -137,7 +137,7 @@ func must(path string, err error) string {
 
 // TestAPartStandsBesideTheWhole: whoever stops a run keeps the complete result of yesterday.
 func TestAPartStandsBesideTheWhole(t *testing.T) {
-	stopped := func(ctx context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	stopped := func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		interrupt(t)
 		<-ctx.Done()
 		return partial(spec, 2), ctx.Err()
@@ -178,7 +178,7 @@ func TestTwoWritersOfABaseline(t *testing.T) {
 	var done sync.WaitGroup
 	for _, name := range all {
 		done.Go(func() {
-			got := execute(func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+			got := execute(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 				together.Done()
 				together.Wait() // all have read the baseline
 				return oneRun(ctx, spec, o)

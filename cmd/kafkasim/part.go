@@ -13,7 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A partFlag is --part of `kafkasim run`.
@@ -54,7 +54,7 @@ func (p *partFlag) check(o *runOptions) error {
 }
 
 // fits says why a scenario has no such part.
-func (p *partFlag) fits(spec *scenarios.Spec) error {
+func (p *partFlag) fits(spec *scenario.Spec) error {
 	switch {
 	case spec.Precision != nil:
 		return usage(fmt.Errorf("%s asks for precision: how many runs that takes is known from the results of all, and a part has its own alone; "+
@@ -68,7 +68,7 @@ func (p *partFlag) fits(spec *scenarios.Spec) error {
 }
 
 // runPart runs a part of a scenario, which was read from name, and writes it.
-func (s *session) runPart(ctx context.Context, spec *scenarios.Spec, name string, o *runOptions) error {
+func (s *session) runPart(ctx context.Context, spec *scenario.Spec, name string, o *runOptions) error {
 	span := o.part.span
 	if err := o.part.fits(spec); err != nil {
 		return err

@@ -11,14 +11,14 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestAnInterruptedPartIsToBeRunAgain: the file says so, and so does merge, with the command.
 func TestAnInterruptedPartIsToBeRunAgain(t *testing.T) {
 	effort.Slow(t)
 	path := filepath.Join(t.TempDir(), "part.json")
-	p := program{getenv: func(string) string { return "" }, simulatePart: func(ctx context.Context, spec *scenarios.Spec, o models.Options, span part.Span) (*part.Recorder, error) {
+	p := program{getenv: func(string) string { return "" }, simulatePart: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.Span) (*part.Recorder, error) {
 		o.Progress = func(done, _ int) {
 			if done == 2 {
 				interrupt(t)

@@ -17,6 +17,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -98,13 +100,13 @@ type planning struct {
 	must      []string                 // objectives of flags
 	written   string                   // where the best plan will stand as a scenario
 	file      *text                    // or of a scenario
-	spec      *scenarios.Spec          // that it is
+	spec      *scenario.Spec           // that it is
 	unsure    string                   // what is assumed of its load
 	copies    string                   // why there are so many; "": they are given
 	proofs    []proof.Proof            // of the answer's plans, in their order
 	first     float64                  // what the first one cost before the proof
 	open      string                   // which plans no day was simulated of; "": none
-	unproven  []scenarios.Objective    // that ask how rare losses are
+	unproven  []scenario.Objective     // that ask how rare losses are
 	year      []result.ObjectiveResult // what became of them in a year of the best plan
 }
 
@@ -290,12 +292,12 @@ func (m *mistakes) add(flag string, err error) {
 // question is what the flags ask; all that is wrong with them is said at once.
 func (o *planOptions) question() (q *plan.Question, l plan.Load, copies string, err error) {
 	var wrong mistakes
-	record, err := scenarios.ParseSize(o.record)
+	record, err := quantity.ParseSize(o.record)
 	wrong.add("record", err)
 	q = o.common(record, &wrong)
 	low, likely, high, err := parseRange(o.in, record)
 	wrong.add("in", err)
-	kept, err := scenarios.ParseDuration(o.retention)
+	kept, err := quantity.ParseDuration(o.retention)
 	if err == nil && kept <= 0 {
 		err = errors.New("nothing is kept; write a time such as 3d")
 	}
@@ -312,7 +314,7 @@ func (o *planOptions) question() (q *plan.Question, l plan.Load, copies string, 
 	}
 	l = plan.Load{Peak: likely, Swing: o.swing, Retention: kept}
 	if o.local != "" {
-		l.Local, err = scenarios.ParseDuration(o.local)
+		l.Local, err = quantity.ParseDuration(o.local)
 		if err == nil && (l.Local <= 0 || l.Local > kept) {
 			err = fmt.Errorf("%s: it must be more than nothing, and at most --retention", o.local)
 		}
@@ -335,7 +337,7 @@ func (o *planOptions) question() (q *plan.Question, l plan.Load, copies string, 
 }
 
 // questionOf asks it of a scenario's load.
-func (o *planOptions) questionOf(spec *scenarios.Spec) (*plan.Question, error) {
+func (o *planOptions) questionOf(spec *scenario.Spec) (*plan.Question, error) {
 	var wrong mistakes
 	q := o.common(unit.KiB, &wrong)
 	if len(wrong) > 0 {
@@ -360,7 +362,7 @@ func (o *planOptions) common(record unit.Bytes, wrong *mistakes) *plan.Question 
 	wrong.add("member", err)
 	d.Away, d.Level, err = catchUp(o.catchUp)
 	wrong.add("catch-up", err)
-	d.Refill, err = scenarios.ParseDuration(o.refill)
+	d.Refill, err = quantity.ParseDuration(o.refill)
 	wrong.add("refill", err)
 	d.Survives, err = survives(o.survive)
 	wrong.add("survive", err)
@@ -371,7 +373,7 @@ func (o *planOptions) common(record unit.Bytes, wrong *mistakes) *plan.Question 
 }
 
 // readObjectives reads them as the planned scenario has them.
-func readObjectives(list []string, groups int) ([]scenarios.Objective, error) {
+func readObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
@@ -423,10 +425,10 @@ func parseRange(text string, record unit.Bytes) (low, likely, high unit.ByteRate
 // flow reads 10MB/s, or 2500/s records of a size.
 func flow(text string, record unit.Bytes) (unit.ByteRate, error) {
 	if number, isRecords := strings.CutSuffix(strings.ReplaceAll(text, " ", ""), "/s"); isRecords && !strings.HasSuffix(number, "B") && !strings.HasSuffix(number, "bit") {
-		r, err := scenarios.ParseThroughput(strings.ReplaceAll(number, "k", "K") + "B/s")
+		r, err := quantity.ParseThroughput(strings.ReplaceAll(number, "k", "K") + "B/s")
 		return r * unit.ByteRate(record), positive(text, r, err)
 	}
-	r, err := scenarios.ParseThroughput(text)
+	r, err := quantity.ParseThroughput(text)
 	return r, positive(text, r, err)
 }
 
@@ -443,8 +445,8 @@ func catchUp(text string) (away, level time.Duration, err error) {
 	if !both {
 		return 0, 0, fmt.Errorf("%s: write two times, as in 10min/30min", text)
 	}
-	if away, err = scenarios.ParseDuration(first); err == nil {
-		level, err = scenarios.ParseDuration(second)
+	if away, err = quantity.ParseDuration(first); err == nil {
+		level, err = quantity.ParseDuration(second)
 	}
 	if err == nil && away > 0 && level == 0 {
 		err = errors.New("nobody catches up at once; give the second time")

@@ -8,9 +8,10 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A jsonFit is whether one more stream fits.
@@ -55,20 +56,20 @@ func (s *session) fits(l *planLoad, before *plan.Question, b *plan.Broker, json 
 }
 
 // withAdded is a scenario with what another file adds. Files that either names are looked for beside both.
-func (s *session) withAdded(scenario text, name string) (*scenarios.Spec, error) {
+func (s *session) withAdded(scenarioText text, name string) (*scenario.Spec, error) {
 	source, err := s.input(name, maxSource)
 	if err != nil {
 		return nil, usage(fmt.Errorf("--add: %w", err))
 	}
-	specs, err := s.parseAll([]text{scenario}, func(t text) (*scenarios.Spec, []scenarios.Problem) {
-		return scenarios.ParseAdded(t.name, t.source, t.changes, &scenarios.File{Name: name, Text: string(source)}, func(file string) ([]byte, error) {
+	specs, err := s.parseAll([]text{scenarioText}, func(t text) (*scenario.Spec, []scenario.Problem) {
+		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.changes, Added: &scenario.File{Name: name, Text: string(source)}, ReadFile: func(file string) ([]byte, error) {
 			if t.read != nil {
 				if found, err := t.read(file); err == nil {
 					return found, nil
 				}
 			}
 			return s.filesBeside(name)(file)
-		})
+		}})
 	})
 	if err != nil {
 		return nil, err
@@ -90,7 +91,7 @@ func fitWords(fit *plan.Fit, cluster, added string) string {
 }
 
 // fitPart says how much room there is, and what helps.
-func fitPart(fit *plan.Fit, before, after *plan.Question, b *plan.Broker, spec *scenarios.Spec) planPart {
+func fitPart(fit *plan.Fit, before, after *plan.Question, b *plan.Broker, spec *scenario.Spec) planPart {
 	part := planPart{title: "room"}
 	part.say("the peak goes from %s to %s, with all producers at theirs at once and no quota in their way",
 		result.Quantity(float64(before.Demand.In), "bytes/s"), result.Quantity(float64(after.Demand.In), "bytes/s"))

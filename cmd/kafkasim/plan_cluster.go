@@ -8,9 +8,10 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // carried says what the cluster of a scenario carries: the reverse of a plan.
@@ -29,7 +30,7 @@ func (s *session) carried(given func(flag string) bool, o *planOptions) error {
 	b := plan.Of(c.Brokers[0].Hardware)
 	b.Space = c.Brokers[0].Hardware.Disk
 	if o.disk != "" {
-		if b.Space, err = scenarios.ParseSize(o.disk); err != nil || b.Space <= 0 {
+		if b.Space, err = quantity.ParseSize(o.disk); err != nil || b.Space <= 0 {
 			return usage(fmt.Errorf("--disk %s: write a size such as 2TB", o.disk))
 		}
 	}
@@ -54,7 +55,7 @@ func (s *session) carried(given func(flag string) bool, o *planOptions) error {
 }
 
 // checkSameHardware returns an error if the brokers of a cluster differ in their hardware.
-func checkSameHardware(c *scenarios.Cluster) error {
+func checkSameHardware(c *scenario.Cluster) error {
 	for i := range c.Brokers {
 		if *c.Brokers[i].Hardware != *c.Brokers[0].Hardware {
 			return errors.New("plan needs the same hardware for all brokers; use `kafkasim run` for a mixed cluster")
@@ -64,7 +65,7 @@ func checkSameHardware(c *scenarios.Cluster) error {
 }
 
 // clusterParts say what a cluster carries, what breaks first, and what helps.
-func clusterParts(q *plan.Question, b *plan.Broker, c *scenarios.Cluster) (sentence string, parts []planPart) {
+func clusterParts(q *plan.Question, b *plan.Broker, c *scenario.Cluster) (sentence string, parts []planPart) {
 	d, n, machine := &q.Demand, len(c.Brokers), c.Brokers[0].Hardware
 	uses := d.Uses(b, n)
 	carried := plan.Carrying(uses)
@@ -83,7 +84,7 @@ func clusterParts(q *plan.Question, b *plan.Broker, c *scenarios.Cluster) (sente
 	for _, more := range slices.Compact([]int{1, max(1, d.Zones)}) {
 		after := plan.Carrying(d.Uses(b, n+more))
 		moved := "the peak leaves nothing to copy their data with"
-		if moving := d.Growing(b, n, more); moving.Time != scenarios.Forever {
+		if moving := d.Growing(b, n, more); moving.Time != scenario.Forever {
 			moved = "their data is there " + moveWords(moving)
 		}
 		gain := ""

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A jsonPlan is a plan as --json has it: bytes, bytes/s, seconds, shares of 0..1, prices a
@@ -154,7 +154,7 @@ type jsonCluster struct {
 	Compression string `json:"compression,omitempty"` // the ratios that were applied to the load
 }
 
-func clusterJSON(spec *scenarios.Spec, q *plan.Question, b *plan.Broker) jsonCluster {
+func clusterJSON(spec *scenario.Spec, q *plan.Question, b *plan.Broker) jsonCluster {
 	n := len(spec.Clusters[0].Brokers)
 	uses := q.Demand.Uses(b, n)
 	carried, first := plan.Carrying(uses), plan.Breaking(uses)

@@ -7,14 +7,15 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A planLoad is the scenario that a plan takes its load from.
 type planLoad struct {
 	file    text // with all that --set changes written into it
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	low     float64 // the range of the load, as shares of the likely one
 	high    float64
 	assumed string // of the load; "": the scenario says it
@@ -59,7 +60,7 @@ func (l *planLoad) parse(s *session) error {
 
 // fill gives the topics a load, each by its partitions.
 func (l *planLoad) fill(given bool, o *planOptions) error {
-	record, err := scenarios.ParseSize(o.record)
+	record, err := quantity.ParseSize(o.record)
 	if err != nil {
 		return usage(fmt.Errorf("--record: %w", err))
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // aFound is a cluster as `init --from-cluster` describes it: with replicas on brokers, and with blanks or without
@@ -103,7 +103,7 @@ func TestAPlanEndsInTime(t *testing.T) {
 		{"in the second day", 1, 0, exitDone, "3 m7g.xlarge, 3 m5.large"},
 	} {
 		days := 0
-		got := execute(func(ctx context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+		got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 			if days++; days <= c.days {
 				return partial(spec, 30), nil
 			}

@@ -15,9 +15,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const (
@@ -174,7 +174,7 @@ func (p *planning) leaveOpen(ctx context.Context, plans []plan.Plan, o *planOpti
 }
 
 // day is what becomes of a plan in simulated days.
-func (s *session) day(ctx context.Context, spec *scenarios.Spec, name string, quiet bool) (*result.Set, error) {
+func (s *session) day(ctx context.Context, spec *scenario.Spec, name string, quiet bool) (*result.Set, error) {
 	spec.Name = name
 	watch := s.watch(spec, quiet)
 	defer watch.end()
@@ -189,7 +189,7 @@ func (s *session) day(ctx context.Context, spec *scenarios.Spec, name string, qu
 }
 
 // parse is the planned scenario.
-func (p *planning) parse(best *plan.Plan) (*scenarios.Spec, error) {
+func (p *planning) parse(best *plan.Plan) (*scenario.Spec, error) {
 	planned := text{name: "the planned scenario", source: []byte(p.scenario(best))}
 	if p.file != nil {
 		planned.name, planned.read = p.file.name, p.file.read

@@ -17,11 +17,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // tooSmall simulates nothing: days of fewer brokers than least are too much for them.
 func tooSmall(least int) models.Simulator {
-	return func(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	return func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		set := partial(spec, spec.Replications)
 		set.Partial = false
 		if n := len(spec.Clusters[0].Brokers); n < least {
@@ -70,7 +71,7 @@ func TestAPlanThatFailsGetsMoreBrokers(t *testing.T) {
 func TestPlanInABrowser(t *testing.T) {
 	chromium := browser(t)
 	page := filepath.Join(t.TempDir(), "plan.html")
-	day := func(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	day := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		set := partial(spec, 1)
 		set.Partial, set.Grid, set.About = false, result.Grid{Step: time.Hour, Count: 24}, result.AboutSpec(spec)
 		for _, name := range []string{"disk.write{broker=1}", "network.in{broker=1}", "network.out{broker=1}"} {
@@ -106,7 +107,7 @@ func TestNoPlanHolds(t *testing.T) {
 func TestAnInterruptLeavesTheArithmetic(t *testing.T) {
 	dir, days := t.TempDir(), 0
 	answer, cluster := filepath.Join(dir, "plan.json"), filepath.Join(dir, "cluster.yaml")
-	got := execute(func(ctx context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		if days++; days == 1 {
 			return partial(spec, 1), nil
 		}
@@ -129,7 +130,7 @@ func TestAnInterruptLeavesTheArithmetic(t *testing.T) {
 // TestAnInterruptLeavesOtherPlansOpen: one has failed, in three days, and of the others nobody knows.
 func TestAnInterruptLeavesOtherPlansOpen(t *testing.T) {
 	days := 0
-	got := execute(func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	got := execute(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		if days++; days <= 1+enlarged {
 			return tooSmall(1000)(ctx, spec, o)
 		}
@@ -145,7 +146,7 @@ func TestAnInterruptLeavesOtherPlansOpen(t *testing.T) {
 // TestMoreBrokersThatDoNotHelp: what lags as long on a larger cluster is not a matter of brokers.
 func TestMoreBrokersThatDoNotHelp(t *testing.T) {
 	days := 0
-	got := execute(func(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		days++
 		set := partial(spec, 30)
 		set.Partial = false
@@ -244,7 +245,7 @@ func TestNinesAreProvenByAYear(t *testing.T) {
 	args := []string{"plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet", "--objective", "durability.acked.nines >= 5", "--json", answer}
 	years := 0
 	simulate := func(nines float64) models.Simulator {
-		return func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+		return func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 			set := partial(spec, 30)
 			set.Partial = false
 			if o.Plane != "years" {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A planPart is a part of the answer: a table, whose first row has the heads, or sentences.
@@ -33,7 +33,7 @@ func (p *planning) parts() []planPart {
 }
 
 // doubtParts say before all else what the scenario's files may mean instead, and what is assumed of its load.
-func doubtParts(spec *scenarios.Spec, assumed string) []planPart {
+func doubtParts(spec *scenario.Spec, assumed string) []planPart {
 	part := planPart{title: "warning"}
 	if spec != nil {
 		part.lines = spec.Doubts()
@@ -49,7 +49,7 @@ func doubtParts(spec *scenarios.Spec, assumed string) []planPart {
 
 // compressionPart states the compression ratios by which a scenario's rates became the load. It has
 // no lines if nothing is compressed.
-func compressionPart(spec *scenarios.Spec) planPart {
+func compressionPart(spec *scenario.Spec) planPart {
 	part := planPart{title: "assumed"}
 	if note := spec.CompressionNote(); note != "" {
 		part.say("The load is counted after compression. %s", note)
@@ -309,11 +309,11 @@ func (p *planning) growth() planPart {
 	if a.Volumes > 0 && a.Volumes < a.Factor {
 		part.say("the volumes are full at %.2f times the load, but can be enlarged while in use", a.Volumes)
 	}
-	if a.Growing.Time != scenarios.Forever {
+	if a.Growing.Time != scenario.Forever {
 		part.say("a broker more in each zone has its data %s", moveWords(a.Growing))
 	}
 	part.sayReplacing(a.Replacing, &p.question.Demand)
-	if a.InSync > 0 && a.InSync != scenarios.Forever {
+	if a.InSync > 0 && a.InSync != scenario.Forever {
 		part.say("after an hour with %s the replicas are in sync again in %s", p.question.Demand.Survives, result.Quantity(a.InSync.Seconds(), "s"))
 	}
 	return part
@@ -325,7 +325,7 @@ func moveWords(m plan.Move) string {
 
 // sayReplacing is silent where no other broker has a copy, or can send it.
 func (part *planPart) sayReplacing(m plan.Move, d *plan.Demand) {
-	if m.Time != scenarios.Forever && d.Copies > 1 {
+	if m.Time != scenario.Forever && d.Copies > 1 {
 		part.say("a broker that is replaced is in sync %s", moveWords(m))
 	}
 }

@@ -7,14 +7,14 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // aboutYears are the objectives of a scenario that no day can prove: how rare losses are.
-func aboutYears(spec *scenarios.Spec) []scenarios.Objective {
-	return slices.DeleteFunc(slices.Clone(spec.Objectives), func(o scenarios.Objective) bool { return !plan.AboutYears(o.Metric) })
+func aboutYears(spec *scenario.Spec) []scenario.Objective {
+	return slices.DeleteFunc(slices.Clone(spec.Objectives), func(o scenario.Objective) bool { return !plan.AboutYears(o.Metric) })
 }
 
 // asksForYears says whether objectives ask for what no day can prove.

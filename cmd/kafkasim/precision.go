@@ -6,12 +6,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // simulatePrecisely runs a scenario and, where it asks for that, adds replications in doublings
 // until a metric is known well enough or time is up: then the result is partial.
-func (s *session) simulatePrecisely(ctx context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
+func (s *session) simulatePrecisely(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 	asked := spec.Precision
 	if asked == nil {
 		return s.simulate(ctx, spec, options)
@@ -45,7 +45,7 @@ func (s *session) simulatePrecisely(ctx context.Context, spec *scenarios.Spec, o
 
 // yearsPrecisely lets the first sum over incidents end, as there is nothing to tell before, and makes it
 // more precise while there is time.
-func (s *session) yearsPrecisely(ctx, limited context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
+func (s *session) yearsPrecisely(ctx, limited context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 	var last *result.Set
 	late := false
 	options.More = func(done *result.Set) int {

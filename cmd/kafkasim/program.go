@@ -12,23 +12,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result/part"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A partSimulator runs some of them, as models.SimulatePart does.
-type partSimulator func(context.Context, *scenarios.Spec, models.Options, part.Span) (*part.Recorder, error)
+type partSimulator func(context.Context, *scenario.Spec, models.Options, part.Span) (*part.Recorder, error)
 
 // A program is kafkasim and what it depends on.
 type program struct {
 	simulate     models.Simulator // runs every replication of a scenario
 	simulatePart partSimulator
-	measure      measurer                    // real Kafka
-	measurable   func(*scenarios.Spec) error // nil, or why real Kafka cannot run it here
-	calibrate    calibrator                  // this machine
-	healthy      healthMeasurer              // a healthy cluster, for a calibration
+	measure      measurer                   // real Kafka
+	measurable   func(*scenario.Spec) error // nil, or why real Kafka cannot run it here
+	calibrate    calibrator                 // this machine
+	healthy      healthMeasurer             // a healthy cluster, for a calibration
 	getenv       func(string) string
 }
 

@@ -19,7 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // outcome is what one execution of the program left behind.
@@ -45,7 +45,7 @@ func interrupt(t *testing.T) {
 }
 
 // partial is a Set of n replications in which nothing was observed.
-func partial(spec *scenarios.Spec, n int) *result.Set {
+func partial(spec *scenario.Spec, n int) *result.Set {
 	return &result.Set{
 		Header:       result.Header{Version: version, Origin: result.Simulated, Plane: "batch", Scenario: spec.Name},
 		Replications: n,
@@ -55,7 +55,7 @@ func partial(spec *scenarios.Spec, n int) *result.Set {
 
 func TestInterruptReportsWhatIsDone(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "result.json")
-	got := execute(func(ctx context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		interrupt(t)
 		<-ctx.Done()
 		return partial(spec, 2), ctx.Err()
@@ -77,7 +77,7 @@ func TestInterruptReportsWhatIsDone(t *testing.T) {
 
 func TestInterruptBeforeAnythingIsDone(t *testing.T) {
 	dir := t.TempDir()
-	got := execute(func(ctx context.Context, _ *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
 		interrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
@@ -94,7 +94,7 @@ func TestSecondInterruptEndsAtOnce(t *testing.T) {
 	dir := t.TempDir()
 	release := make(chan struct{})
 	defer close(release)
-	got := execute(func(ctx context.Context, _ *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
 		interrupt(t)
 		<-ctx.Done()
 		interrupt(t)
@@ -115,7 +115,7 @@ func TestFailedRunWritesNothing(t *testing.T) {
 	if err := os.WriteFile(path, []byte("old"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	got := execute(func(context.Context, *scenarios.Spec, models.Options) (*result.Set, error) {
+	got := execute(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
 		return nil, errors.New("an invariant broke; replay it with: kafkasim run x")
 	}, "run", "leader-crash-acks-1", "--json", path, "--quiet")
 	if got.code != exitBroken || got.stdout != "" {
@@ -130,7 +130,7 @@ func TestFailedRunWritesNothing(t *testing.T) {
 }
 
 func TestPanicIsNoUsageError(t *testing.T) {
-	got := execute(func(context.Context, *scenarios.Spec, models.Options) (*result.Set, error) {
+	got := execute(func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
 		panic("sim: scheduled in the past")
 	}, "run", "leader-crash-acks-1")
 	if got.code != exitBroken || !strings.Contains(got.stderr, "sim: scheduled in the past") {
@@ -139,7 +139,7 @@ func TestPanicIsNoUsageError(t *testing.T) {
 }
 
 func TestPanicInAWorkerIsReportedAsABug(t *testing.T) {
-	simulate := func(ctx context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
+	simulate := func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 		options.Alerts = func(context.Context, *scrape.Run) ([]result.Alert, error) { panic("broken\nworker") }
 		return models.Simulate(ctx, spec, options)
 	}
@@ -161,7 +161,7 @@ func TestPanicInAWorkerIsReportedAsABug(t *testing.T) {
 func TestDebugVariableAddsTheStackTrace(t *testing.T) {
 	var stderr bytes.Buffer
 	p := program{
-		simulate: func(context.Context, *scenarios.Spec, models.Options) (*result.Set, error) { panic("broken") },
+		simulate: func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) { panic("broken") },
 		getenv:   func(name string) string { return map[string]string{"KAFKASIM_DEBUG": "1"}[name] },
 	}
 	p.run(t.Context(), []string{"run", "leader-crash-acks-1"}, strings.NewReader(""), io.Discard, &stderr)
@@ -178,9 +178,9 @@ func TestReproducingCommandOmitsCredentialsInURLs(t *testing.T) {
 }
 
 func TestFlagsReachTheSimulator(t *testing.T) {
-	var spec *scenarios.Spec
+	var spec *scenario.Spec
 	var options models.Options
-	execute(func(_ context.Context, s *scenarios.Spec, o models.Options) (*result.Set, error) {
+	execute(func(_ context.Context, s *scenario.Spec, o models.Options) (*result.Set, error) {
 		spec, options = s, o
 		return nil, errors.New("enough")
 	}, "run", "leader-crash-acks-1", "--seed", "42", "--replications", "3", "--plane", "batch", "--parallel", "5",
@@ -197,7 +197,7 @@ func TestFlagsReachTheSimulator(t *testing.T) {
 }
 
 func TestProgressIsPlainWithoutATerminal(t *testing.T) {
-	got := execute(func(_ context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	got := execute(func(_ context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		for i := range 20 {
 			o.Progress(i+1, 20)
 		}
@@ -238,7 +238,7 @@ func TestAClosedTerminalEndsARun(t *testing.T) {
 	if signal.Ignored(syscall.SIGHUP) {
 		t.Skip("whoever started the tests with nohup wants them to go on")
 	}
-	got := execute(func(ctx context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
 			t.Error(err)
 		}
@@ -254,7 +254,7 @@ func TestTableIsShownThoughTheFileCannotBeWritten(t *testing.T) {
 	if _, err := os.Stat("/dev/full"); err != nil {
 		t.Skip("no /dev/full here")
 	}
-	got := execute(func(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+	got := execute(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		return partial(spec, 2), nil
 	}, "run", "leader-crash-acks-1", "--json", "/dev/full", "--quiet")
 	if got.code != exitBroken || !strings.Contains(got.stderr, "cannot write /dev/full") {

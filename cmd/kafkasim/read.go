@@ -16,6 +16,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/draft"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -23,9 +25,9 @@ import (
 type text struct {
 	name    string // what messages call it
 	source  []byte
-	read    scenarios.ReadFile   // files that it names; nil if it may name none
-	changes []scenarios.Override // of values in source
-	rules   []scenarios.Override // of --alerts
+	read    parse.ReadFile      // files that it names; nil if it may name none
+	changes []scenario.Override // of values in source
+	rules   []scenario.Override // of --alerts
 }
 
 // text finds a scenario: a file, stdin for "-", or an embedded one by its name.
@@ -92,8 +94,8 @@ func hasKey(source []byte, keys ...string) bool {
 
 // parse parses the text and returns the Spec, or everything that keeps it from
 // being run.
-func (t text) parse() (*scenarios.Spec, []scenarios.Problem) {
-	spec, problems := scenarios.ParseFiles(t.name, t.source, slices.Concat(t.changes, t.rules), t.read)
+func (t text) parse() (*scenario.Spec, []scenario.Problem) {
+	spec, problems := parse.Scenario(t.name, t.source, parse.Options{Overrides: slices.Concat(t.changes, t.rules), ReadFile: t.read})
 	if len(problems) == 0 {
 		problems = append(spec.Unrunnable(), ruleProblems(spec)...)
 	}
@@ -101,7 +103,7 @@ func (t text) parse() (*scenarios.Spec, []scenarios.Problem) {
 }
 
 // filesBeside reads files by their names relative to where path stands.
-func (s *session) filesBeside(path string) scenarios.ReadFile {
+func (s *session) filesBeside(path string) parse.ReadFile {
 	return func(name string) ([]byte, error) {
 		if !filepath.IsAbs(name) {
 			name = filepath.Join(filepath.Dir(path), name)
@@ -119,10 +121,10 @@ func (s *session) input(name string, most int64) ([]byte, error) {
 }
 
 // overrides parses the values of --set.
-func overrides(set []string) ([]scenarios.Override, error) {
-	all := make([]scenarios.Override, 0, len(set))
+func overrides(set []string) ([]scenario.Override, error) {
+	all := make([]scenario.Override, 0, len(set))
 	for _, assignment := range set {
-		override, err := scenarios.ParseOverride(assignment)
+		override, err := parse.ParseOverride(assignment)
 		if err != nil {
 			return nil, usage(fmt.Errorf("--set %s: %w", assignment, err))
 		}
@@ -154,7 +156,7 @@ func (s *session) texts(names, set []string) ([]text, error) {
 }
 
 // readScenarios finds and parses scenarios that are to be run.
-func (s *session) readScenarios(names, set []string) ([]*scenarios.Spec, error) {
+func (s *session) readScenarios(names, set []string) ([]*scenario.Spec, error) {
 	texts, err := s.texts(names, set)
 	if err != nil {
 		return nil, err
@@ -164,12 +166,12 @@ func (s *session) readScenarios(names, set []string) ([]*scenarios.Spec, error) 
 
 // parseAll parses every text in the way that is given, or prints all the problems of all
 // of them and ends the program.
-func (s *session) parseAll(texts []text, parse func(text) (*scenarios.Spec, []scenarios.Problem)) ([]*scenarios.Spec, error) {
-	var specs []*scenarios.Spec
+func (s *session) parseAll(texts []text, parseFunc func(text) (*scenario.Spec, []scenario.Problem)) ([]*scenario.Spec, error) {
+	var specs []*scenario.Spec
 	var words strings.Builder
 	for _, t := range texts {
-		spec, problems := parse(t)
-		words.WriteString(scenarios.RenderProblems(t.source, problems))
+		spec, problems := parseFunc(t)
+		words.WriteString(parse.RenderProblems(t.source, problems))
 		specs = append(specs, spec)
 	}
 	if words.Len() > 0 {

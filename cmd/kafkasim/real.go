@@ -16,14 +16,14 @@ import (
 	"github.com/kafkasim/kafkasim/harness/measure"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // clientCommand is the hidden subcommand that is one client of a measured run.
 const clientCommand = "client-process"
 
 // measureKafka runs a scenario on real Kafka in containers.
-func measureKafka(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (*result.Set, error) {
+func measureKafka(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
 	options, err := o.toMeasure(ctx, spec)
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func measureKafka(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (*r
 const restPatience = time.Minute
 
 // measureHealthy runs a healthy scenario for a calibration.
-func measureHealthy(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (calibrate.Measurement, error) {
+func measureHealthy(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (calibrate.Measurement, error) {
 	options, err := o.toMeasure(ctx, spec)
 	if err != nil {
 		return calibrate.Measurement{}, err
@@ -51,7 +51,7 @@ func measureHealthy(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (
 
 // toMeasure finds the engine and the image for a scenario, or says why it cannot be
 // measured here.
-func (o *kafkaOptions) toMeasure(ctx context.Context, spec *scenarios.Spec) (measure.Options, error) {
+func (o *kafkaOptions) toMeasure(ctx context.Context, spec *scenario.Spec) (measure.Options, error) {
 	if err := measure.Check(spec); err != nil {
 		return measure.Options{}, &codedError{exitInvalid, err}
 	}
@@ -82,7 +82,7 @@ func (o *kafkaOptions) toMeasure(ctx context.Context, spec *scenarios.Spec) (mea
 }
 
 // measurable is nil, or why real Kafka cannot run a scenario here.
-func measurable(spec *scenarios.Spec) error { return measure.Check(spec) }
+func measurable(spec *scenario.Spec) error { return measure.Check(spec) }
 
 // beClient is one client of a measured run.
 func beClient(ctx context.Context, plan string, stdin io.Reader, stdout, stderr io.Writer) error {

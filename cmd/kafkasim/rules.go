@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // alertsFlag is --alerts of a subcommand.
@@ -33,7 +33,7 @@ func (s *session) withRules(t text) text {
 		if way, err := filepath.Rel(folder, file); err == nil && !filepath.IsAbs(name) {
 			name = filepath.ToSlash(way)
 		}
-		names, t.rules = append(names, name), append(t.rules, scenarios.Override{Path: scenarios.AddAlerts, Value: name})
+		names, t.rules = append(names, name), append(t.rules, scenario.Override{Path: scenario.AddAlerts, Value: name})
 	}
 	if read := s.filesBeside(t.name); t.read == nil && len(names) > 0 { // a scenario on stdin has no files of its own
 		t.read = func(name string) ([]byte, error) {
@@ -47,7 +47,7 @@ func (s *session) withRules(t text) text {
 }
 
 // ruleProblems are those of a scenario's rule files. They have their line in their name, as it is none of the scenario's.
-func ruleProblems(spec *scenarios.Spec) []scenarios.Problem {
+func ruleProblems(spec *scenario.Spec) []scenario.Problem {
 	_, problems := alerts.Read(spec.Alerts)
 	for i := range problems {
 		p := &problems[i]
@@ -62,7 +62,7 @@ func ruleProblems(spec *scenarios.Spec) []scenarios.Problem {
 }
 
 // checkAlertsSupported returns an error if a scenario has alert rules and its model cannot evaluate them.
-func checkAlertsSupported(spec *scenarios.Spec, asked string) error {
+func checkAlertsSupported(spec *scenario.Spec, asked string) error {
 	if plane, err := models.ChoosePlane(spec, asked); len(spec.Alerts) == 0 || err != nil || plane != "years" {
 		return nil //nolint:nilerr // the simulation reports that no model runs the scenario
 	}
@@ -71,7 +71,7 @@ func checkAlertsSupported(spec *scenarios.Spec, asked string) error {
 }
 
 // loadRules returns a scenario's rules, or the reason why they cannot be evaluated in its runs.
-func loadRules(spec *scenarios.Spec, plane string) (*alerts.Rules, error) {
+func loadRules(spec *scenario.Spec, plane string) (*alerts.Rules, error) {
 	if err := cmp.Or(checkAlertsSupported(spec, plane), scrape.Affordable(spec)); err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func loadRules(spec *scenarios.Spec, plane string) (*alerts.Rules, error) {
 
 // withAlerts evaluates a scenario's rules in each of its runs.
 func withAlerts(simulate models.Simulator) models.Simulator {
-	return func(ctx context.Context, spec *scenarios.Spec, options models.Options) (*result.Set, error) {
+	return func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 		if len(spec.Alerts) == 0 {
 			return simulate(ctx, spec, options)
 		}

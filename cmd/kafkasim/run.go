@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -102,7 +102,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	if err := errors.Join(o.check(len(names)), o.follow.check(names, o.json)); err != nil {
 		return err
 	}
-	var specs []*scenarios.Spec
+	var specs []*scenario.Spec
 	if err := promptly(ctx, func() (err error) {
 		specs, err = s.readScenarios(names, o.set)
 		return err
@@ -160,7 +160,7 @@ func (s *session) outputs(o *runOptions) (out outputs, err error) {
 
 // runScenario runs and reports one, and returns what its objectives make of the
 // exit code. An interrupt is an error, after what has been done is reported.
-func (s *session) runScenario(ctx context.Context, spec *scenarios.Spec, o runOptions, out outputs) (int, error) {
+func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out outputs) (int, error) {
 	p := s.watch(spec, o.quiet)
 	l := &looker{spec: spec, run: o, from: &s.stock}
 	options := s.modelOptions(&o, p)
@@ -197,7 +197,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenarios.Spec, o runOp
 	return objectives.ExitCode(set.Objectives), nil
 }
 
-func interruptedBefore(spec *scenarios.Spec) error {
+func interruptedBefore(spec *scenario.Spec) error {
 	return &codedError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run was done", spec.Name)}
 }
 
@@ -212,7 +212,7 @@ func (s *session) deliver(set *result.Set, o *runOptions, out outputs) error {
 }
 
 // watch is progress as stderr can show it.
-func (s *session) watch(spec *scenarios.Spec, quiet bool) progress {
+func (s *session) watch(spec *scenario.Spec, quiet bool) progress {
 	if quiet {
 		return silence()
 	}

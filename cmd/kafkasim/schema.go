@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func (s *session) schemaCommand() *cobra.Command {
@@ -22,7 +23,7 @@ func (s *session) schemaCommand() *cobra.Command {
 				_, err := s.stdout.Write(scenarios.Schema())
 				return err
 			}
-			text, err := scenarios.Reference(args[0])
+			text, err := parse.Reference(args[0])
 			if err != nil {
 				return usage(err)
 			}

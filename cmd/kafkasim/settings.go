@@ -11,7 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // inEffect is a setting in `kafkasim settings --json`.
@@ -53,8 +55,8 @@ func (s *session) settings(name string, wanted, set []string, asJSON bool) error
 	if err != nil {
 		return err
 	}
-	specs, err := s.parseAll(texts, func(t text) (*scenarios.Spec, []scenarios.Problem) {
-		return scenarios.ParseFiles(t.name, t.source, t.changes, t.read) // whether a plane can run it is not asked
+	specs, err := s.parseAll(texts, func(t text) (*scenario.Spec, []scenario.Problem) {
+		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.changes, ReadFile: t.read}) // whether a plane can run it is not asked
 	})
 	if err != nil {
 		return err
@@ -75,19 +77,19 @@ func (s *session) settings(name string, wanted, set []string, asJSON bool) error
 	rows := []inEffect{}
 	for _, of := range all {
 		for _, e := range of.Settings {
-			rows = append(rows, inEffect{of.Paths, e.Name, e.Value, e.From, e.Default, e.Status != scenarios.Harmless, e.Status.String(), e.Reason})
+			rows = append(rows, inEffect{of.Paths, e.Name, e.Value, e.From, e.Default, e.Status != kafkaconfig.Harmless, e.Status.String(), e.Reason})
 		}
 	}
 	return s.printJSON(rows)
 }
 
 // selected are the settings that are called so, or whose path begins so.
-func selected(all []scenarios.SettingsOf, wanted []string) []scenarios.SettingsOf {
-	var found []scenarios.SettingsOf
+func selected(all []scenario.SettingsOf, wanted []string) []scenario.SettingsOf {
+	var found []scenario.SettingsOf
 	for _, of := range all {
-		one := scenarios.SettingsOf{Whose: of.Whose}
+		one := scenario.SettingsOf{Whose: of.Whose}
 		for _, path := range of.Paths {
-			settings := slices.DeleteFunc(slices.Clone(of.Settings), func(e scenarios.InEffect) bool {
+			settings := slices.DeleteFunc(slices.Clone(of.Settings), func(e scenario.InEffect) bool {
 				return !slices.ContainsFunc(wanted, func(w string) bool {
 					return w == e.Name || strings.HasPrefix(path+".config."+e.Name+".", w+".")
 				})
@@ -104,13 +106,13 @@ func selected(all []scenarios.SettingsOf, wanted []string) []scenarios.SettingsO
 }
 
 // settingsText sets them out, a line for each; together puts what is as usual below them, once for all.
-func settingsText(head string, all []scenarios.SettingsOf, together bool, width int) []byte {
+func settingsText(head string, all []scenario.SettingsOf, together bool, width int) []byte {
 	var out bytes.Buffer
 	hang(&out, "", head, width)
 	var kinds []string
 	defaults := make(map[string][]string)
 	for _, of := range all {
-		var rows []scenarios.InEffect
+		var rows []scenario.InEffect
 		for _, e := range of.Settings {
 			if !together || e.Default != of.Whose {
 				rows = append(rows, e)
@@ -140,7 +142,7 @@ func settingsText(head string, all []scenarios.SettingsOf, together bool, width 
 }
 
 // settingRows are columns, which longer names and values leave.
-func settingRows(out *bytes.Buffer, rows []scenarios.InEffect, width int) {
+func settingRows(out *bytes.Buffer, rows []scenario.InEffect, width int) {
 	const mostName, mostValue = 38, 18
 	name, value := 0, 0
 	for _, e := range rows {
@@ -160,20 +162,20 @@ func settingRows(out *bytes.Buffer, rows []scenarios.InEffect, width int) {
 }
 
 // originInWords says where a setting comes from.
-func originInWords(e scenarios.InEffect) string {
+func originInWords(e scenario.InEffect) string {
 	words := cmp.Or(e.From, "follows from other settings")
 	if e.Default != "" {
 		words = "default of " + e.Default
 	}
 	switch e.Status {
-	case scenarios.Modelled:
-	case scenarios.InvalidValue:
+	case kafkaconfig.Modelled:
+	case kafkaconfig.InvalidValue:
 		words += ", invalid"
-	case scenarios.NotModelled:
+	case kafkaconfig.NotModelled:
 		words += ", not modelled"
-	case scenarios.AssumedValue:
+	case kafkaconfig.AssumedValue:
 		words += ", as assumed"
-	case scenarios.Harmless:
+	case kafkaconfig.Harmless:
 		words += ", no effect"
 	}
 	return words

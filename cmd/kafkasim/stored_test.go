@@ -9,10 +9,11 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // What version 0a38c7f wrote is format 1: testdata/format-1 has a file of each kind, and
@@ -123,7 +124,7 @@ func TestAStoredBaselineOpens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := spec.Topics[0].Config.MinInsyncReplicas; got != 2 || spec.Clusters[0].Version != scenarios.V42 {
+	if got := spec.Topics[0].Config.MinInsyncReplicas; got != 2 || spec.Clusters[0].Version != scenario.V42 {
 		t.Errorf("min.insync.replicas is %d, and the version %v: they stand in server.properties and in --set", got, spec.Clusters[0].Version)
 	}
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // validity is what `kafkasim validate --json` says of one file.
@@ -30,7 +31,7 @@ type jsonProblem struct {
 }
 
 // jsonProblems is never null.
-func jsonProblems(problems []scenarios.Problem) []jsonProblem {
+func jsonProblems(problems []scenario.Problem) []jsonProblem {
 	out := make([]jsonProblem, len(problems))
 	for i, p := range problems {
 		out[i] = jsonProblem{p.Line, p.Column, p.Message}
@@ -39,7 +40,7 @@ func jsonProblems(problems []scenarios.Problem) []jsonProblem {
 }
 
 // asWarnings says of each problem that it keeps nothing from being run.
-func asWarnings(problems []scenarios.Problem) []scenarios.Problem {
+func asWarnings(problems []scenario.Problem) []scenario.Problem {
 	out := slices.Clone(problems)
 	for i := range out {
 		out[i].Message = "warning: " + out[i].Message
@@ -47,7 +48,7 @@ func asWarnings(problems []scenarios.Problem) []scenarios.Problem {
 	return out
 }
 
-func doubtsFirst(a, b scenarios.Problem) int {
+func doubtsFirst(a, b scenario.Problem) int {
 	switch {
 	case a.Doubt == b.Doubt:
 		return 0
@@ -89,7 +90,7 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 		}
 		t.changes = changes
 		spec, problems := t.parse()
-		var warnings []scenarios.Problem
+		var warnings []scenario.Problem
 		if spec != nil {
 			warnings = slices.Clone(spec.Warnings)
 			slices.SortStableFunc(warnings, doubtsFirst)
@@ -105,7 +106,7 @@ func (s *session) validate(names, set []string, asJSON bool) error {
 		if asJSON {
 			continue
 		}
-		words := s.wrapOnTerminal(scenarios.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
+		words := s.wrapOnTerminal(parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
 		if v.Valid {
 			words += name + ": valid\n" + podLines(spec)
 		}
@@ -158,7 +159,7 @@ func wrapMessages(text string, width int) string {
 }
 
 // unrunnable is why `run` would refuse a scenario in which each part is right.
-func unrunnable(spec *scenarios.Spec) []scenarios.Problem {
+func unrunnable(spec *scenario.Spec) []scenario.Problem {
 	_, err := models.ChoosePlane(spec, "auto")
 	if err == nil && len(spec.Alerts) > 0 {
 		_, err = loadRules(spec, "auto")
@@ -166,10 +167,10 @@ func unrunnable(spec *scenarios.Spec) []scenarios.Problem {
 	if err == nil {
 		return nil
 	}
-	if p, placed := errors.AsType[scenarios.Problem](err); placed {
-		return []scenarios.Problem{p}
+	if p, placed := errors.AsType[scenario.Problem](err); placed {
+		return []scenario.Problem{p}
 	}
-	return []scenarios.Problem{{Message: err.Error()}}
+	return []scenario.Problem{{Message: err.Error()}}
 }
 
 // printJSON writes v to stdout, indented.
@@ -183,7 +184,7 @@ func (s *session) printJSON(v any) error {
 }
 
 // podLines lists the size of each group whose pods run several consumers.
-func podLines(spec *scenarios.Spec) string {
+func podLines(spec *scenario.Spec) string {
 	var lines strings.Builder
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Concurrency > 1 {
@@ -191,7 +192,7 @@ func podLines(spec *scenarios.Spec) string {
 			if g.Autoscaler != nil {
 				least = g.Autoscaler.Min
 			}
-			fmt.Fprintf(&lines, "  group %s: concurrency %d, %s\n", g.Name, g.Concurrency, scenarios.GroupSize(least, g.MostPods(), g.Concurrency))
+			fmt.Fprintf(&lines, "  group %s: concurrency %d, %s\n", g.Name, g.Concurrency, scenario.GroupSize(least, g.MostPods(), g.Concurrency))
 		}
 	}
 	return lines.String()

@@ -18,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -182,7 +183,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 	}
 	machine, err := s.calibrated(ctx, calibrateOptions{
 		hardware: o.hardware, draws: profileDraws, seed: specs[0].Seed, parallel: o.parallel, image: o.image,
-		java: slices.ContainsFunc(specs, func(s *scenarios.Spec) bool { return s.Uses(scenarios.Java) }),
+		java: slices.ContainsFunc(specs, func(s *scenario.Spec) bool { return s.Uses(scenario.Java) }),
 		keep: below(o.keep, "calibration"), progress: func(stage string) { o.say(s, "calibration: %s", stage) },
 	})
 	if err != nil {
@@ -227,9 +228,9 @@ func (o *verifyOptions) say(s *session, format string, args ...any) {
 }
 
 // once returns an error if a scenario comes twice.
-func once(specs []*scenarios.Spec) error {
+func once(specs []*scenario.Spec) error {
 	for i, spec := range specs {
-		if slices.ContainsFunc(specs[:i], func(other *scenarios.Spec) bool { return other.Name == spec.Name }) {
+		if slices.ContainsFunc(specs[:i], func(other *scenario.Spec) bool { return other.Name == spec.Name }) {
 			return usage(fmt.Errorf("the scenario %s is named twice", spec.Name))
 		}
 	}
@@ -237,7 +238,7 @@ func once(specs []*scenarios.Spec) error {
 }
 
 // toVerify reads the scenarios, and what was measured of them if that is to be taken.
-func (s *session) toVerify(names []string, o *verifyOptions) ([]*scenarios.Spec, map[string]*result.Set, error) {
+func (s *session) toVerify(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
 	if o.measured != "" {
 		return s.measuredBefore(names, o)
 	}
@@ -250,7 +251,7 @@ func (s *session) toVerify(names []string, o *verifyOptions) ([]*scenarios.Spec,
 
 // verifiable returns an error if a scenario cannot be predicted or measured, or
 // comes twice.
-func (s *session) verifiable(specs []*scenarios.Spec) error {
+func (s *session) verifiable(specs []*scenario.Spec) error {
 	if err := once(specs); err != nil {
 		return err
 	}
@@ -276,13 +277,13 @@ type verification struct {
 	options *verifyOptions
 	machine *calibrated
 	before  map[string]*result.Set // what was measured before, by scenario; nil to measure now
-	specs   []*scenarios.Spec      // of inputs
+	specs   []*scenario.Spec       // of inputs
 	inputs  []verify.Input
 }
 
 // add predicts and measures one scenario. What an interrupt left of it is added
 // as well.
-func (v *verification) add(ctx context.Context, spec *scenarios.Spec) error {
+func (v *verification) add(ctx context.Context, spec *scenario.Spec) error {
 	predicted, err := v.predict(ctx, spec)
 	if err != nil {
 		return err
@@ -302,7 +303,7 @@ func (v *verification) add(ctx context.Context, spec *scenarios.Spec) error {
 }
 
 // measurement runs a scenario on real Kafka, or is what did so before.
-func (v *verification) measurement(ctx context.Context, spec *scenarios.Spec) (*result.Set, error) {
+func (v *verification) measurement(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
 	if v.before != nil {
 		return v.before[spec.Name], nil
 	}
@@ -317,7 +318,7 @@ func (v *verification) measurement(ctx context.Context, spec *scenarios.Spec) (*
 }
 
 // predict simulates a scenario on every draw of the profile.
-func (v *verification) predict(ctx context.Context, spec *scenarios.Spec) ([]*result.Set, error) {
+func (v *verification) predict(ctx context.Context, spec *scenario.Spec) ([]*result.Set, error) {
 	p := silence()
 	if !v.options.quiet {
 		p = v.lines(spec.Name, v.options.replications)

@@ -11,14 +11,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // measuredBefore reads what was measured before, and the scenarios as they were measured:
 // with what was overridden then, and after it with what --set changes now, in the
 // predictions alone. Predictions need the profile of the machine of that time: the one
 // that was named, or that of the calibration which was kept as well.
-func (s *session) measuredBefore(names []string, o *verifyOptions) ([]*scenarios.Spec, map[string]*result.Set, error) {
+func (s *session) measuredBefore(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
 	if o.hardware == "" {
 		o.hardware = filepath.Join(o.measured, "calibration", "profile.yaml")
 		if _, err := s.files.look(o.hardware); errors.Is(err, fs.ErrNotExist) {
@@ -57,7 +57,7 @@ func (s *session) measuredBefore(names []string, o *verifyOptions) ([]*scenarios
 
 // kept reads what was measured of a scenario, and with which overrides it is the scenario
 // of then.
-func (s *session) kept(path string, t text) (*result.Set, []scenarios.Override, error) {
+func (s *session) kept(path string, t text) (*result.Set, []scenario.Override, error) {
 	source, err := s.readPacked(path)
 	if err != nil {
 		return nil, nil, fmt.Errorf("cannot read what was measured: %w", err)
@@ -73,7 +73,7 @@ func (s *session) kept(path string, t text) (*result.Set, []scenarios.Override, 
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", path, err)
 	}
-	changes, found := verify.Recognize(set, then, func(changes []scenarios.Override) *scenarios.Spec {
+	changes, found := verify.Recognize(set, then, func(changes []scenario.Override) *scenario.Spec {
 		t.changes = changes
 		spec, _ := t.parse()
 		return spec

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A calibrator finds the hardware profile of this machine, or reads one.
@@ -26,7 +26,7 @@ type calibrateOptions struct {
 type calibrated struct {
 	// draws are machines that are equally likely after what was measured; one is
 	// enough where the profile is taken as exact.
-	draws      []scenarios.Hardware
+	draws      []scenario.Hardware
 	provenance verify.Calibration // without the number of draws
 }
 

@@ -19,7 +19,8 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -27,7 +28,7 @@ import (
 // made is a Set of a law of the test's own, that of a leader's crash: the failover
 // takes session − U(0, 2) + U(0, 1.125) seconds (kafka.md J.13), producers wait
 // for it.
-func made(spec *scenarios.Spec, origin result.Origin, session float64) (*result.Set, error) {
+func made(spec *scenario.Spec, origin result.Origin, session float64) (*result.Set, error) {
 	b := result.NewBuilder(result.Header{
 		Version: version, Origin: origin, Plane: "law", Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed,
 		Grid: result.Grid{Step: time.Second, Count: 21}, About: result.AboutSpec(spec),
@@ -77,7 +78,7 @@ func made(spec *scenarios.Spec, origin result.Origin, session float64) (*result.
 
 // model predicts by the law for a session timeout in seconds.
 func model(session float64) models.Simulator {
-	return func(_ context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	return func(_ context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		o.Progress(spec.Replications, spec.Replications)
 		return made(spec, result.Simulated, session)
 	}
@@ -85,7 +86,7 @@ func model(session float64) models.Simulator {
 
 // fakeKafka measures by the law: with draws of its own, it does what a right model
 // predicts.
-func fakeKafka(_ context.Context, spec *scenarios.Spec, o kafkaOptions) (*result.Set, error) {
+func fakeKafka(_ context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
 	own := *spec
 	own.Replications, own.Seed = o.repetitions, o.seed
 	return made(&own, result.Measured, 9)
@@ -93,20 +94,20 @@ func fakeKafka(_ context.Context, spec *scenarios.Spec, o kafkaOptions) (*result
 
 // fakeCalibration takes the shipped profile as this machine's.
 func fakeCalibration(_ context.Context, o calibrateOptions) (*calibrated, error) {
-	source, found := scenarios.HardwareSource("container")
-	machine, _, problems := scenarios.ParseHardware("container", source)
+	source, found := scenario.HardwareSource("container")
+	machine, _, problems := parse.ParseHardware("container", source)
 	if !found || len(problems) > 0 {
 		return nil, errors.New("no profile")
 	}
 	o.progress("looked at")
 	return &calibrated{
-		draws:      []scenarios.Hardware{*machine},
+		draws:      []scenario.Hardware{*machine},
 		provenance: verify.Calibration{Profile: "container", Source: "shipped"},
 	}, nil
 }
 
 // plainOnly refuses what the harness refuses first.
-func plainOnly(spec *scenarios.Spec) error {
+func plainOnly(spec *scenario.Spec) error {
 	for i := range spec.Producers {
 		if spec.Producers[i].Config.Transactional {
 			return errors.New("this scenario cannot be measured: producer " + spec.Producers[i].Name + " has a transactional.id")
@@ -215,7 +216,7 @@ func TestVerifyAgainstWhatWasMeasuredBefore(t *testing.T) {
 	if first.code != exitDone {
 		t.Fatalf("exit code %d, stderr %q", first.code, first.stderr)
 	}
-	p.measure = func(context.Context, *scenarios.Spec, kafkaOptions) (*result.Set, error) {
+	p.measure = func(context.Context, *scenario.Spec, kafkaOptions) (*result.Set, error) {
 		t.Error("it was measured again")
 		return nil, io.EOF
 	}
@@ -232,7 +233,7 @@ func TestVerifyAgainstWhatWasMeasuredBefore(t *testing.T) {
 	}
 
 	session := 0.0
-	p.simulate = func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		session = spec.Clusters[0].Config.SessionTimeout.Seconds()
 		return model(session)(ctx, spec, o)
 	}
@@ -267,7 +268,7 @@ func TestVerifyPredictsOnEveryDraw(t *testing.T) {
 	p := fakeProgram()
 	var seeds []uint64
 	var cores []int
-	p.simulate = func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		seeds = append(seeds, spec.Seed)
 		cores = append(cores, spec.Clusters[0].Brokers[2].Hardware.Cores)
 		if spec.Replications != 34 {
@@ -321,7 +322,7 @@ func TestVerifyPredictsOneAloneWithFewerReplications(t *testing.T) {
 
 func TestVerifyNamesDisturbedRepetitions(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
 		set, err := fakeKafka(ctx, spec, o)
 		set.Warnings = append(set.Warnings, result.DisturbedWarning(2, "the load generator was late")+" (in 1 of 3 replications)")
 		return set, err
@@ -337,7 +338,7 @@ func TestVerifyNamesDisturbedRepetitions(t *testing.T) {
 
 func TestVerifyReportsWhatAnInterruptLeft(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
 		o.repetitions = 2
 		set, err := fakeKafka(ctx, spec, o)
 		if err != nil {
@@ -362,7 +363,7 @@ func TestVerifyReportsWhatAnInterruptLeft(t *testing.T) {
 
 func TestVerifyInterruptedBeforeAnythingIsMeasured(t *testing.T) {
 	p := fakeProgram()
-	p.measure = func(ctx context.Context, _ *scenarios.Spec, _ kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, _ *scenario.Spec, _ kafkaOptions) (*result.Set, error) {
 		interrupt(t)
 		<-ctx.Done()
 		return nil, ctx.Err()
@@ -381,7 +382,7 @@ func TestVerifyInterruptedBeforeAnythingIsMeasured(t *testing.T) {
 func TestVerifyKeepsWhatWasDoneBeforeItBroke(t *testing.T) {
 	p := fakeProgram()
 	n := 0
-	p.measure = func(ctx context.Context, spec *scenarios.Spec, o kafkaOptions) (*result.Set, error) {
+	p.measure = func(ctx context.Context, spec *scenario.Spec, o kafkaOptions) (*result.Set, error) {
 		if n++; n == 2 {
 			return nil, errors.New("a broker does not start")
 		}
@@ -408,7 +409,7 @@ func TestVerifyKeepsWhatWasDoneBeforeItBroke(t *testing.T) {
 func TestVerifyRefusals(t *testing.T) {
 	t.Parallel()
 	p := fakeProgram()
-	p.measure = func(context.Context, *scenarios.Spec, kafkaOptions) (*result.Set, error) {
+	p.measure = func(context.Context, *scenario.Spec, kafkaOptions) (*result.Set, error) {
 		t.Error("something was measured")
 		return nil, io.EOF
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // yearsFlag is --years, of each subcommand that judges a scenario.
@@ -16,7 +16,7 @@ func (y *yearsFlag) add(cmd *cobra.Command) {
 }
 
 // over gives scenarios as many years, where somebody asked for them.
-func (y yearsFlag) over(specs []*scenarios.Spec) error {
+func (y yearsFlag) over(specs []*scenario.Spec) error {
 	if y < 0 || y > 100 {
 		return usage(fmt.Errorf("--years %d: write a whole number from 1 to 100", int(y)))
 	}
@@ -28,16 +28,16 @@ func (y yearsFlag) over(specs []*scenarios.Spec) error {
 	return nil
 }
 
-func (y yearsFlag) overOne(spec **scenarios.Spec) error {
-	one := []*scenarios.Spec{*spec}
+func (y yearsFlag) overOne(spec **scenario.Spec) error {
+	one := []*scenario.Spec{*spec}
 	err := y.over(one)
 	*spec = one[0]
 	return err
 }
 
 // overSides does so with those sides that are run, and returns them.
-func (y yearsFlag) overSides(sides []side) ([]*scenarios.Spec, error) {
-	var specs []*scenarios.Spec
+func (y yearsFlag) overSides(sides []side) ([]*scenario.Spec, error) {
+	var specs []*scenario.Spec
 	for i := range sides {
 		if sides[i].spec == nil {
 			continue

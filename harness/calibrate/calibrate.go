@@ -20,6 +20,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 //go:embed healthy.yaml
@@ -33,15 +34,15 @@ var formerSource []byte
 
 // Healthy is the scenario that a calibration measures: several levels of load one
 // after the other on one cluster, without a fault.
-func Healthy() *scenarios.Spec { return embedded(healthySource) }
+func Healthy() *scenario.Spec { return embedded(healthySource) }
 
 //go:embed healthy-java.yaml
 var javaSource []byte
 
 // HealthyJava is what Java clients do on the same cluster, to tell what a request costs them.
-func HealthyJava() *scenarios.Spec { return embedded(javaSource) }
+func HealthyJava() *scenario.Spec { return embedded(javaSource) }
 
-func embedded(source []byte) *scenarios.Spec {
+func embedded(source []byte) *scenario.Spec {
 	spec, problems := scenarios.Parse("calibration", source, nil)
 	if len(problems) > 0 {
 		panic("calibrate: the embedded scenario: " + problems[0].Error())
@@ -50,7 +51,7 @@ func embedded(source []byte) *scenarios.Spec {
 }
 
 // healthyAs is Healthy as it was when sha256 was its hash, or nil.
-func healthyAs(sha256 string) *scenarios.Spec {
+func healthyAs(sha256 string) *scenario.Spec {
 	for _, source := range [][]byte{healthySource, formerSource} {
 		if spec := embedded(source); spec.SHA256 == sha256 {
 			return spec
@@ -61,7 +62,7 @@ func healthyAs(sha256 string) *scenarios.Spec {
 
 // A Measurement is what was seen of one healthy scenario on a real cluster.
 type Measurement struct {
-	Spec   *scenarios.Spec
+	Spec   *scenario.Spec
 	Set    *result.Set // of at least one repetition
 	Direct Direct
 	Busy   float64 // what AwaitRest returned before it, 0 to 1
@@ -69,7 +70,7 @@ type Measurement struct {
 
 // Options are the choices of a calibration.
 type Options struct {
-	Base       scenarios.Hardware // what is known before; its figures that are not found stay
+	Base       scenario.Hardware // what is known before; its figures that are not found stay
 	Simulate   Simulate
 	Seed       uint64
 	Workers    int        // simulations at a time, at least 1; the profile does not depend on it
@@ -117,7 +118,7 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 }
 
 // newSearch begins at base, of which what was read is known.
-func newSearch(o Options, base scenarios.Hardware, read []Parameter) *search {
+func newSearch(o Options, base scenario.Hardware, read []Parameter) *search {
 	s := &search{
 		simulate: o.Simulate, workers: o.Workers, seed: o.Seed, base: base, progress: o.Progress,
 		coordinates: slices.DeleteFunc(fittedCoordinates(), func(c coordinate) bool {

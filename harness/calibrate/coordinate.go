@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -16,8 +16,8 @@ type coordinate struct {
 	// prior is how far off the profile that one begins with may be: one standard
 	// deviation, on the coordinate's scale. It rules where the data say nothing.
 	prior float64
-	get   func(h *scenarios.Hardware) float64
-	set   func(h *scenarios.Hardware, x float64)
+	get   func(h *scenario.Hardware) float64
+	set   func(h *scenario.Hardware, x float64)
 }
 
 // How far a figure of the profile that one begins with may be off, in factors: one
@@ -32,18 +32,18 @@ const (
 // fittedCoordinates are those that healthy latencies speak of, all of which a fit
 // may change.
 func fittedCoordinates() []coordinate {
-	wakeup := func(h *scenarios.Hardware) *scenarios.Latency { return &h.Wakeup }
-	client := func(h *scenarios.Hardware) *scenarios.Latency { return &h.ClientDelay }
-	replica := func(h *scenarios.Hardware) *scenarios.Latency { return &h.ReplicaDelay }
+	wakeup := func(h *scenario.Hardware) *scenario.Latency { return &h.Wakeup }
+	client := func(h *scenario.Hardware) *scenario.Latency { return &h.ClientDelay }
+	replica := func(h *scenario.Hardware) *scenario.Latency { return &h.ReplicaDelay }
 	loose, narrow := math.Log(looseFactor), math.Log(closeFactor)
 	return []coordinate{
-		spanCoordinate("cpu_per_request", loose, func(h *scenarios.Hardware) *time.Duration { return &h.CPUPerRequest }),
-		spanCoordinate("cpu_per_mb", loose, func(h *scenarios.Hardware) *time.Duration { return &h.CPUPerMB }),
+		spanCoordinate("cpu_per_request", loose, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerRequest }),
+		spanCoordinate("cpu_per_mb", loose, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerMB }),
 		medianCoordinate("wakeup", loose, wakeup),
 		spreadCoordinate("wakeup_spread", narrow, wakeup),
 		medianCoordinate("client_delay", loose, client),
 		spreadCoordinate("client_delay_spread", narrow, client),
-		spanCoordinate("client_cpu", loose, func(h *scenarios.Hardware) *time.Duration { return &h.ClientCPU }),
+		spanCoordinate("client_cpu", loose, func(h *scenario.Hardware) *time.Duration { return &h.ClientCPU }),
 		medianCoordinate("replica_delay", loose, replica),
 		spreadCoordinate("replica_delay_spread", narrow, replica),
 		medianCoordinate("rtt", narrow, rtt, crossRack),
@@ -53,26 +53,26 @@ func fittedCoordinates() []coordinate {
 
 // directCoordinates are those that can be read off a healthy cluster.
 func directCoordinates() []coordinate {
-	load := func(h *scenarios.Hardware) *scenarios.Latency { return &h.CleanLoad }
-	apply := func(h *scenarios.Hardware) *scenarios.Latency { return &h.MetadataApply }
-	fsync := func(h *scenarios.Hardware) *scenarios.Latency { return &h.Fsync }
-	every := func(h *scenarios.Hardware) *scenarios.Latency { return &h.GCEvery }
-	pause := func(h *scenarios.Hardware) *scenarios.Latency { return &h.GCPause }
+	load := func(h *scenario.Hardware) *scenario.Latency { return &h.CleanLoad }
+	apply := func(h *scenario.Hardware) *scenario.Latency { return &h.MetadataApply }
+	fsync := func(h *scenario.Hardware) *scenario.Latency { return &h.Fsync }
+	every := func(h *scenario.Hardware) *scenario.Latency { return &h.GCEvery }
+	pause := func(h *scenario.Hardware) *scenario.Latency { return &h.GCPause }
 	loose, narrow := math.Log(looseFactor), math.Log(closeFactor)
 	return []coordinate{
 		medianCoordinate("clean_load", loose, load),
 		spreadCoordinate("clean_load_spread", narrow, load),
 		{
 			name: "cpu_idle", prior: loose,
-			get: func(h *scenarios.Hardware) float64 { return math.Log(max(h.CPUIdle, leastIdle)) },
-			set: func(h *scenarios.Hardware, x float64) { h.CPUIdle = min(math.Exp(x), mostIdle*float64(h.Cores)) },
+			get: func(h *scenario.Hardware) float64 { return math.Log(max(h.CPUIdle, leastIdle)) },
+			set: func(h *scenario.Hardware, x float64) { h.CPUIdle = min(math.Exp(x), mostIdle*float64(h.Cores)) },
 		},
 		{
 			name: "cpu_other", prior: loose,
-			get: func(h *scenarios.Hardware) float64 { return math.Log(max(h.CPUOther, leastIdle)) },
-			set: func(h *scenarios.Hardware, x float64) { h.CPUOther = min(math.Exp(x), mostOther*float64(h.Cores)) },
+			get: func(h *scenario.Hardware) float64 { return math.Log(max(h.CPUOther, leastIdle)) },
+			set: func(h *scenario.Hardware, x float64) { h.CPUOther = min(math.Exp(x), mostOther*float64(h.Cores)) },
 		},
-		spanCoordinate("java_client_cpu", loose, func(h *scenarios.Hardware) *time.Duration { return &h.JavaClientCPU }),
+		spanCoordinate("java_client_cpu", loose, func(h *scenario.Hardware) *time.Duration { return &h.JavaClientCPU }),
 		medianCoordinate("metadata_apply", loose, apply),
 		spreadCoordinate("metadata_apply_spread", narrow, apply),
 		medianCoordinate("fsync", loose, fsync),
@@ -95,24 +95,24 @@ func coordinateNamed(name string) (coordinate, bool) {
 }
 
 // rtt is the round trip between two brokers; all racks are one machine.
-func rtt(h *scenarios.Hardware) *scenarios.Latency       { return &h.RTTSameRack }
-func crossRack(h *scenarios.Hardware) *scenarios.Latency { return &h.RTTCrossRack }
+func rtt(h *scenario.Hardware) *scenario.Latency       { return &h.RTTSameRack }
+func crossRack(h *scenario.Hardware) *scenario.Latency { return &h.RTTCrossRack }
 
-func spanCoordinate(name string, prior float64, field func(*scenarios.Hardware) *time.Duration) coordinate {
+func spanCoordinate(name string, prior float64, field func(*scenario.Hardware) *time.Duration) coordinate {
 	return coordinate{
 		name: name, prior: prior,
-		get: func(h *scenarios.Hardware) float64 { return logSpan(*field(h)) },
-		set: func(h *scenarios.Hardware, x float64) { *field(h) = span(x) },
+		get: func(h *scenario.Hardware) float64 { return logSpan(*field(h)) },
+		set: func(h *scenario.Hardware, x float64) { *field(h) = span(x) },
 	}
 }
 
 // medianCoordinate moves a law as a whole: its spread stays. It reads the first of
 // the fields and moves them all.
-func medianCoordinate(name string, prior float64, fields ...func(*scenarios.Hardware) *scenarios.Latency) coordinate {
+func medianCoordinate(name string, prior float64, fields ...func(*scenario.Hardware) *scenario.Latency) coordinate {
 	return coordinate{
 		name: name, prior: prior,
-		get: func(h *scenarios.Hardware) float64 { return logSpan(fields[0](h).Median) },
-		set: func(h *scenarios.Hardware, x float64) {
+		get: func(h *scenario.Hardware) float64 { return logSpan(fields[0](h).Median) },
+		set: func(h *scenario.Hardware, x float64) {
 			law := lawOf(x, spread(*fields[0](h)))
 			for _, f := range fields {
 				*f(h) = law
@@ -122,11 +122,11 @@ func medianCoordinate(name string, prior float64, fields ...func(*scenarios.Hard
 }
 
 // spreadCoordinate changes a law's spread: its median stays.
-func spreadCoordinate(name string, prior float64, fields ...func(*scenarios.Hardware) *scenarios.Latency) coordinate {
+func spreadCoordinate(name string, prior float64, fields ...func(*scenario.Hardware) *scenario.Latency) coordinate {
 	return coordinate{
 		name: name, prior: prior,
-		get: func(h *scenarios.Hardware) float64 { return math.Log(spread(*fields[0](h))) },
-		set: func(h *scenarios.Hardware, x float64) {
+		get: func(h *scenario.Hardware) float64 { return math.Log(spread(*fields[0](h))) },
+		set: func(h *scenario.Hardware, x float64) {
 			law := lawOf(logSpan(fields[0](h).Median), math.Exp(x))
 			for _, f := range fields {
 				*f(h) = law
@@ -147,7 +147,7 @@ const (
 )
 
 // spread is the standard deviation of the logarithms of a lognormal law.
-func spread(l scenarios.Latency) float64 {
+func spread(l scenario.Latency) float64 {
 	if l.P99 <= l.Median {
 		return leastSpread
 	}
@@ -155,10 +155,10 @@ func spread(l scenarios.Latency) float64 {
 }
 
 // lawOf is the law with this logarithm of its median, in ns, and this spread.
-func lawOf(logMedian, spread float64) scenarios.Latency {
+func lawOf(logMedian, spread float64) scenario.Latency {
 	spread = min(max(spread, leastSpread), mostSpread)
 	median := span(logMedian)
-	return scenarios.Latency{Median: median, P99: span(math.Log(float64(median)) + float64(rng.Z99*spread))}
+	return scenario.Latency{Median: median, P99: span(math.Log(float64(median)) + float64(rng.Z99*spread))}
 }
 
 func logSpan(d time.Duration) float64 { return math.Log(float64(max(d, shortest))) }
@@ -169,7 +169,7 @@ func span(x float64) time.Duration {
 }
 
 // place is where a profile stands in some coordinates.
-func place(h *scenarios.Hardware, coordinates []coordinate) []float64 {
+func place(h *scenario.Hardware, coordinates []coordinate) []float64 {
 	x := make([]float64, len(coordinates))
 	for i, c := range coordinates {
 		x[i] = c.get(h)
@@ -179,7 +179,7 @@ func place(h *scenarios.Hardware, coordinates []coordinate) []float64 {
 
 // at is the profile h moved to a place. A coordinate of a median must come before
 // that of its spread, as in the lists above.
-func at(h scenarios.Hardware, coordinates []coordinate, x []float64) scenarios.Hardware {
+func at(h scenario.Hardware, coordinates []coordinate, x []float64) scenario.Hardware {
 	for i, c := range coordinates {
 		c.set(&h, x[i])
 	}

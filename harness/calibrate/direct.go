@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Direct is what can be read off a healthy cluster without a model. Each list may
@@ -68,7 +68,7 @@ const enoughDirect = 3
 //
 // The uncertainty of a law is that of the moments of a normal sample: sd/√n of the
 // mean, 1/√(2(n−1)) of the logarithm of the standard deviation.
-func (d *Direct) apply(h *scenarios.Hardware) []Parameter {
+func (d *Direct) apply(h *scenario.Hardware) []Parameter {
 	var found []Parameter
 	collects, java := h.GCEvery.Median > 0, h.JavaClientCPU > 0
 	note := func(name string, before, sd float64, readings int) {

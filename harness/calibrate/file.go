@@ -10,7 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // calibration is what a profile's file holds beside the figures: JSON in a block
@@ -24,7 +25,7 @@ type calibration struct {
 	Warnings   []string    `json:"warnings"`
 }
 
-// Write writes the profile as a file that scenarios.ParseHardware and Read read:
+// Write writes the profile as a file that parse.ParseHardware and Read read:
 // the figures as the language has them, each found one with its error, and the
 // calibration below.
 func (p *Profile) Write(w io.Writer) error {
@@ -42,7 +43,7 @@ func (p *Profile) Write(w io.Writer) error {
 	for _, warning := range p.Warnings {
 		comment("Warning: %s.", strings.TrimSuffix(warning, "."))
 	}
-	if err := scenarios.WriteHardware(&out, &p.Hardware, p.notes()); err != nil {
+	if err := scenario.WriteHardware(&out, &p.Hardware, p.notes()); err != nil {
 		return err
 	}
 	text, err := p.calibration()
@@ -130,7 +131,7 @@ func keysOf(parameter string) []string {
 // with the program, is a profile that is taken to be certain. The error names the
 // first problem and their number.
 func Read(name string, source []byte) (*Profile, error) {
-	h, text, problems := scenarios.ParseHardware(name, source)
+	h, text, problems := parse.ParseHardware(name, source)
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("%w%s", problems[0], more(len(problems)-1))
 	}
@@ -159,7 +160,7 @@ func more(n int) string {
 
 // check finds what Draws could not work with, and figures that were changed by
 // hand since: the draws would be of another machine.
-func (c *calibration) check(h *scenarios.Hardware) error {
+func (c *calibration) check(h *scenario.Hardware) error {
 	if !(c.LifeSpread >= 0) || math.IsInf(c.LifeSpread, 0) {
 		return fmt.Errorf("life_spread is %g", c.LifeSpread)
 	}

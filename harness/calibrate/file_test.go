@@ -9,7 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestProfilesComeBackFromTheirFiles(t *testing.T) {
@@ -28,7 +29,7 @@ func TestProfilesComeBackFromTheirFiles(t *testing.T) {
 	if !slices.Equal(p.Draws(5, 1), got.Draws(5, 1)) {
 		t.Error("its draws are others")
 	}
-	h, _, problems := scenarios.ParseHardware("mine.yaml", []byte(text))
+	h, _, problems := parse.ParseHardware("mine.yaml", []byte(text))
 	if len(problems) > 0 || *h != p.Hardware {
 		t.Errorf("the language reads it as %+v, %v", h, problems)
 	}
@@ -45,7 +46,7 @@ func TestProfilesComeBackFromTheirFiles(t *testing.T) {
 
 func TestShippedProfilesAreCertain(t *testing.T) {
 	t.Parallel()
-	source, _ := scenarios.HardwareSource("m7g.xlarge")
+	source, _ := scenario.HardwareSource("m7g.xlarge")
 	p, err := Read("m7g.xlarge", source)
 	if err != nil {
 		t.Fatal(err)

@@ -12,12 +12,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A Simulate runs a scenario's replications, as models.Simulate does.
-type Simulate func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error)
+type Simulate func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error)
 
 // How many replications a simulation has that looks for the way, one at the end of it,
 // one of those that say how much a replication scatters, and one of those that the final
@@ -41,8 +41,8 @@ type search struct {
 	simulate    Simulate
 	workers     int
 	seed        uint64
-	specs       []*scenarios.Spec // on machines of base
-	base        scenarios.Hardware
+	specs       []*scenario.Spec // on machines of base
+	base        scenario.Hardware
 	coordinates []coordinate
 	centre      []float64 // where base stands: the prior's mean
 	repetitions []int     // of the measurement behind each of them
@@ -113,7 +113,7 @@ func (s *search) predict(ctx context.Context, x []float64, replications int, see
 
 // first is the first of the specs that is the same scenario as spec i.
 func (s *search) first(i int) int {
-	return slices.IndexFunc(s.specs, func(o *scenarios.Spec) bool { return o.SHA256 == s.specs[i].SHA256 })
+	return slices.IndexFunc(s.specs, func(o *scenario.Spec) bool { return o.SHA256 == s.specs[i].SHA256 })
 }
 
 // all are the logarithms of every figure of every scenario.

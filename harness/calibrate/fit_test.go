@@ -14,15 +14,16 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // container is the profile that fits begin with here, on two cores.
-func container(t *testing.T) scenarios.Hardware {
+func container(t *testing.T) scenario.Hardware {
 	t.Helper()
-	source, found := scenarios.HardwareSource("container")
-	h, _, problems := scenarios.ParseHardware("container.yaml", source)
+	source, found := scenario.HardwareSource("container")
+	h, _, problems := parse.ParseHardware("container.yaml", source)
 	if !found || len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -31,21 +32,21 @@ func container(t *testing.T) scenarios.Hardware {
 }
 
 // another is a machine that is not like container.
-func another(t *testing.T) scenarios.Hardware {
+func another(t *testing.T) scenario.Hardware {
 	t.Helper()
 	h := container(t)
 	h.CPUPerRequest, h.CPUPerMB = 250*time.Microsecond, 25*time.Millisecond
-	h.Wakeup = scenarios.Latency{Median: 90 * time.Microsecond, P99: 900 * time.Microsecond}
-	h.RTTSameRack = scenarios.Latency{Median: 60 * time.Microsecond, P99: 150 * time.Microsecond}
+	h.Wakeup = scenario.Latency{Median: 90 * time.Microsecond, P99: 900 * time.Microsecond}
+	h.RTTSameRack = scenario.Latency{Median: 60 * time.Microsecond, P99: 150 * time.Microsecond}
 	h.RTTCrossRack = h.RTTSameRack
-	h.ClientDelay = scenarios.Latency{Median: 90 * time.Microsecond, P99: 400 * time.Microsecond}
-	h.ReplicaDelay = scenarios.Latency{Median: 400 * time.Microsecond, P99: 3 * time.Millisecond}
+	h.ClientDelay = scenario.Latency{Median: 90 * time.Microsecond, P99: 400 * time.Microsecond}
+	h.ReplicaDelay = scenario.Latency{Median: 400 * time.Microsecond, P99: 3 * time.Millisecond}
 	h.ClientCPU = 180 * time.Microsecond
 	return h
 }
 
 // short is the scenario of a calibration with every level of load two fifths as long.
-func short(t *testing.T) *scenarios.Spec {
+func short(t *testing.T) *scenario.Spec {
 	t.Helper()
 	shorten := func(d time.Duration) time.Duration { return d * 2 / 5 }
 	spec := *Healthy()
@@ -62,7 +63,7 @@ func short(t *testing.T) *scenarios.Spec {
 }
 
 // measureBy takes a simulation of h for a measurement.
-func measureBy(t *testing.T, simulate Simulate, spec *scenarios.Spec, h scenarios.Hardware) Measurement {
+func measureBy(t *testing.T, simulate Simulate, spec *scenario.Spec, h scenario.Hardware) Measurement {
 	t.Helper()
 	own := *spec.WithHardware(&h)
 	own.Replications, own.Seed = 1, 4711
@@ -98,10 +99,10 @@ func TestProcessorsInUse(t *testing.T) {
 
 // imagined stands for the simulator where its truth does not matter: every latency
 // is a sum of the machine's figures, another one at each operating point.
-func imagined(_ context.Context, spec *scenarios.Spec, _ models.Options) (*result.Set, error) {
+func imagined(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	h := spec.Clusters[0].Brokers[0].Hardware
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed})
-	law := func(l scenarios.Latency) func(z float64) float64 {
+	law := func(l scenario.Latency) func(z float64) float64 {
 		median, sigma := float64(l.Median), spread(l)
 		return func(z float64) float64 { return median * math.Exp(float64(sigma*z)) }
 	}
@@ -128,7 +129,7 @@ func imagined(_ context.Context, spec *scenarios.Spec, _ models.Options) (*resul
 }
 
 // latencyMetrics are the distributions that are compared.
-func latencyMetrics(spec *scenarios.Spec) (names []string) {
+func latencyMetrics(spec *scenario.Spec) (names []string) {
 	for _, f := range figures(spec) {
 		if f.metric != processorsInUse && !slices.Contains(names, f.metric) {
 			names = append(names, f.metric)
@@ -157,7 +158,7 @@ func fitTo(t *testing.T, o Options, m ...Measurement) *Profile {
 // recovered checks that the truth is where a profile says: each parameter within
 // four of its standard errors, which one of eleven leaves by chance once in 1,400
 // times.
-func recovered(t *testing.T, p *Profile, truth scenarios.Hardware) {
+func recovered(t *testing.T, p *Profile, truth scenario.Hardware) {
 	t.Helper()
 	for _, q := range p.Parameters {
 		c, _ := coordinateNamed(q.Name)
@@ -272,7 +273,7 @@ func TestSeveralMeasurementsOfOneMachine(t *testing.T) {
 		return measureBy(t, imagined, Healthy(), h)
 	}
 	var simulated atomic.Int64
-	counting := func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	counting := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		simulated.Add(1)
 		return imagined(ctx, spec, o)
 	}
@@ -318,7 +319,7 @@ func TestWhatLatenciesDoNotTellIsSaid(t *testing.T) {
 func TestPoorFitsAreSaid(t *testing.T) {
 	t.Parallel()
 	m := measureBy(t, imagined, Healthy(), another(t))
-	slow := func(ctx context.Context, spec *scenarios.Spec, o models.Options) (*result.Set, error) {
+	slow := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		set, err := imagined(ctx, spec, o)
 		if err != nil {
 			return nil, err
@@ -386,7 +387,7 @@ func TestNothingIsFittedToFaults(t *testing.T) {
 	t.Parallel()
 	m := measureBy(t, imagined, Healthy(), another(t))
 	faulty := *m.Spec
-	faulty.Faults = []scenarios.Fault{{Kind: scenarios.BrokerCrash}}
+	faulty.Faults = []scenario.Fault{{Kind: scenario.BrokerCrash}}
 	_, err := Fit(t.Context(), []Measurement{{Spec: &faulty, Set: m.Set}}, options(t, imagined, 1))
 	if err == nil || !strings.Contains(err.Error(), "has faults; a profile is fitted to healthy runs only") {
 		t.Errorf("a scenario with faults: %v", err)

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Point is one figure of one operating point, as the cluster had it and as the
@@ -63,13 +63,13 @@ const processorsInUse = "processors in use"
 
 // figures are what is compared of a scenario: the latency of every producer, that
 // of every topic which somebody reads, and the use of the processors.
-func figures(spec *scenarios.Spec) []figure {
+func figures(spec *scenario.Spec) []figure {
 	var all []figure
 	for i := range spec.Producers {
 		all = append(all, distribution("produce.latency{producer="+spec.Producers[i].Name+"}")...)
 	}
 	for t := range spec.Topics {
-		if slices.ContainsFunc(spec.Groups, func(g scenarios.Group) bool { return slices.Contains(g.Topics, t) }) {
+		if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Topics, t) }) {
 			all = append(all, distribution("delivery.latency{topic="+spec.Topics[t].Name+"}")...)
 		}
 	}
@@ -126,7 +126,7 @@ func distribution(metric string) []figure {
 // under load on the machines that spec has; NaN if the set does not say. A
 // measured broker has its own share of its machine's processors, where a simulated
 // machine that several share has one for all.
-func processors(spec *scenarios.Spec, set *result.Set) float64 {
+func processors(spec *scenario.Spec, set *result.Set) float64 {
 	brokers := spec.Clusters[0].Brokers
 	use := func(label string) float64 {
 		if m, found := set.Metric("broker.utilization" + label); found {
@@ -147,7 +147,7 @@ func processors(spec *scenarios.Spec, set *result.Set) float64 {
 
 // logs are the logarithms of every figure of a set; NaN where there was nothing to
 // observe.
-func logs(spec *scenarios.Spec, set *result.Set) []float64 {
+func logs(spec *scenario.Spec, set *result.Set) []float64 {
 	var all []float64
 	for _, f := range figures(spec) {
 		v := f.value(set)
@@ -187,7 +187,7 @@ func momentsOf(x []float64) (mean, sd float64) {
 
 // healthy refuses what no profile may be fitted to: a scenario that breaks
 // something, or a measurement in which something broke.
-func healthy(spec *scenarios.Spec, set *result.Set) error {
+func healthy(spec *scenario.Spec, set *result.Set) error {
 	if len(spec.Faults) > 0 {
 		return fmt.Errorf("scenario %s has faults; a profile is fitted to healthy runs only", spec.Name)
 	}

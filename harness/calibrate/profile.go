@@ -6,13 +6,13 @@ import (
 
 	"gonum.org/v1/gonum/mat"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A Profile is a machine as a calibration found it.
 type Profile struct {
-	Hardware   scenarios.Hardware
+	Hardware   scenario.Hardware
 	Parameters []Parameter
 	// Covariance is that of the parameters, in their order, each on the scale of its
 	// logarithm.
@@ -72,8 +72,8 @@ const farthest = 3
 // predicted.
 // The same seed gives the same draws. A profile without a calibration is drawn as
 // it is.
-func (p *Profile) Draws(n int, seed uint64) []scenarios.Hardware {
-	draws := make([]scenarios.Hardware, n)
+func (p *Profile) Draws(n int, seed uint64) []scenario.Hardware {
+	draws := make([]scenario.Hardware, n)
 	coordinates := make([]coordinate, len(p.Parameters))
 	for i := range p.Parameters {
 		c, found := coordinateNamed(p.Parameters[i].Name)

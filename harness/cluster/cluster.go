@@ -31,7 +31,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/image"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -77,7 +77,7 @@ type Cluster struct {
 // has caught up, every broker is registered and unfenced, and every published
 // port answers. When it fails or ctx ends, nothing is left behind. The error is
 // written for people; a broker that does not start shows its last lines.
-func Start(ctx context.Context, spec *scenarios.Spec, which int, o Options) (*Cluster, error) {
+func Start(ctx context.Context, spec *scenario.Spec, which int, o Options) (*Cluster, error) {
 	lay, err := layOut(&spec.Clusters[which])
 	if err != nil {
 		return nil, err

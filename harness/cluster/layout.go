@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Ports inside a node's own network namespace.
@@ -35,7 +35,7 @@ const (
 
 // layout is a cluster on paper: who runs, where, as what.
 type layout struct {
-	spec    *scenarios.Cluster
+	spec    *scenario.Cluster
 	secured string            // security.protocol of a listener for clients that log in; "" for none
 	further map[string]string // settings
 	clients netip.Prefix      // the network on which clients reach the brokers
@@ -55,7 +55,7 @@ type member struct {
 
 // layOut lists the nodes of a cluster: brokers 1..n, then dedicated controllers
 // from 101 on; without those some brokers are controllers too, as in the simulator.
-func layOut(spec *scenarios.Cluster) (*layout, error) {
+func layOut(spec *scenario.Cluster) (*layout, error) {
 	if len(spec.Brokers) > maxBrokers || spec.Controllers > maxControllers {
 		return nil, fmt.Errorf("%d brokers and %d controllers are too many for one machine; at most %d and %d are possible",
 			len(spec.Brokers), spec.Controllers, maxBrokers, maxControllers)
@@ -161,7 +161,7 @@ func (l *layout) common(set func(name, format string, args ...any)) {
 	set("transaction.state.log.min.isr", "%d", min(2, few))
 	set("share.coordinator.state.topic.replication.factor", "%d", few)
 	set("share.coordinator.state.topic.min.isr", "%d", min(2, few))
-	settings := slices.SortedFunc(slices.Values(l.spec.Settings), func(a, b scenarios.Setting) int { return strings.Compare(a.Name, b.Name) })
+	settings := slices.SortedFunc(slices.Values(l.spec.Settings), func(a, b scenario.Setting) int { return strings.Compare(a.Name, b.Name) })
 	for _, s := range settings {
 		set(s.Name, "%s", s.Value)
 	}
@@ -171,4 +171,4 @@ func (l *layout) common(set func(name, format string, args ...any)) {
 }
 
 // release is the release line of a behaviour version, as kafka-storage takes it.
-func release(v scenarios.Version) string { return fmt.Sprintf("4.%d", v-scenarios.V40) }
+func release(v scenario.Version) string { return fmt.Sprintf("4.%d", v-scenario.V40) }

@@ -7,10 +7,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // parse reads a scenario whose cluster is written on one line.
-func parse(t *testing.T, cluster string) *scenarios.Spec {
+func parse(t *testing.T, cluster string) *scenario.Spec {
 	t.Helper()
 	text := "scenario: test\nduration: 1 s\ncluster: " + cluster + "\ntopics: [{name: events, partitions: 1, replication_factor: 1}]\n"
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
@@ -151,7 +152,7 @@ func TestStartRefusesWhatItCannotRun(t *testing.T) {
 
 func TestDefaultKafkaIsOfTheLine(t *testing.T) {
 	t.Parallel()
-	for v := scenarios.V40; v <= scenarios.V43; v++ {
+	for v := scenario.V40; v <= scenario.V43; v++ {
 		if got := image.DefaultKafka(v); !strings.HasPrefix(got, release(v)+".") {
 			t.Errorf("a scenario of Kafka %s is run with %s", release(v), got)
 		}

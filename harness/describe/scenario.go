@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // blank is what stands where a rate is to be filled in; no scenario is valid with it, and what is said then is that it is no rate.
@@ -27,7 +27,7 @@ func (c *Cluster) Scenario() ([]byte, error) {
 	w.rest()
 	filled := bytes.ReplaceAll(w.out.Bytes(), []byte(blank), []byte("rate: 1/s"))
 	measured := func(string) ([]byte, error) { return c.Measured(), nil }
-	if _, problems := scenarios.ParseFiles("found", filled, nil, measured); len(problems) > 0 {
+	if _, problems := parse.Scenario("found", filled, parse.Options{ReadFile: measured}); len(problems) > 0 {
 		p := problems[0]
 		return nil, fmt.Errorf("what was found at %s cannot be written as a scenario: %s", c.Address, p.Message)
 	}

@@ -11,6 +11,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/monitor"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -116,7 +118,7 @@ func TestScenarioText(t *testing.T) {
 				t.Fatal(err)
 			}
 			golden(t, c.name+".yaml", string(text))
-			_, problems := scenarios.ParseFiles("found", text, nil, func(string) ([]byte, error) { return c.cluster.Measured(), nil })
+			_, problems := parse.Scenario("found", text, parse.Options{ReadFile: func(string) ([]byte, error) { return c.cluster.Measured(), nil }})
 			if len(problems) != c.blanks {
 				t.Errorf("%d rates are blank, and the problems are %+v", c.blanks, problems)
 			}
@@ -191,7 +193,7 @@ func TestGroupsOfASmallClusterStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	spec, _ := scenarios.Parse("found", []byte(strings.ReplaceAll(string(text), blank, "rate: 1/s")), nil)
-	warned := slices.ContainsFunc(spec.Warnings, func(p scenarios.Problem) bool { return strings.Contains(p.Message, "offsets") })
+	warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "offsets") })
 	if len(spec.Groups) == 0 || !spec.Clusters[0].GroupsStart() || warned {
 		t.Errorf("%d groups, warnings %+v, in\n%s", len(spec.Groups), spec.Warnings, text)
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // brokerSettings writes the cluster's config: what most brokers have, and remarks
@@ -72,7 +72,7 @@ func (w *writer) brokerSetting(name string) []string {
 	}
 	line := "# " + name + " is Kafka's default"
 	if usual != "" {
-		line = settingLine(name, usual, scenarios.TakesBrokerSetting(name, usual))
+		line = settingLine(name, usual, kafkaconfig.TakesBrokerSetting(name, usual))
 	}
 	var others []string
 	for i, v := range values {

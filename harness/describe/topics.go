@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 func (w *writer) topics() {
@@ -63,7 +63,7 @@ func (w *writer) topicSettings(t *Topic) {
 	settings := slices.Clone(t.Settings)
 	slices.SortFunc(settings, func(a, b Setting) int { return strings.Compare(a.Name, b.Name) })
 	for _, s := range settings {
-		refused := scenarios.TakesTopicSetting(s.Name, s.Value)
+		refused := kafkaconfig.TakesTopicSetting(s.Name, s.Value)
 		line := settingLine(s.Name, oneLine(s.Value), refused)
 		switch {
 		case s.Secret:

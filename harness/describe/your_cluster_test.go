@@ -25,6 +25,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A shop is a secured cluster with applications that use it.
@@ -230,7 +231,7 @@ func (s *shop) doesAsPredicted(text []byte, o measure.Options) {
 	t := s.T
 	t.Helper()
 	broken := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}", "duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
-	overrides := []scenarios.Override{{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"}}
+	overrides := []scenario.Override{{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"}}
 	spec, problems := scenarios.Parse("mine", []byte(broken), overrides)
 	if len(problems) > 0 || len(spec.Faults) != 1 || len(spec.Topics) != 6 || len(spec.Groups) != 3 {
 		t.Fatalf("%+v in\n%s", problems, broken)
@@ -252,7 +253,7 @@ func (s *shop) doesAsPredicted(text []byte, o measure.Options) {
 }
 
 // breaks does a scenario to the cluster, and says what lay outside of its interval.
-func (s *shop) breaks(spec *scenarios.Spec, predicted *result.Set, o measure.Options) (missed string) {
+func (s *shop) breaks(spec *scenario.Spec, predicted *result.Set, o measure.Options) (missed string) {
 	s.Helper()
 	o.Cluster, o.Repetitions, o.Command, o.Version, o.Log = s.kafka, 1, []string{s.program, "client-process"}, "test", s.Output()
 	o.Grid = result.Grid{Step: time.Second, Count: 60}

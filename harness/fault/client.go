@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // clients does a fault to client processes.
-func (e *Executor) clients(i int, f *scenarios.Fault) (healer, error) {
+func (e *Executor) clients(i int, f *scenario.Fault) (healer, error) {
 	var hit []Process
 	var first time.Time
 	for _, name := range e.clientsOf(&f.Target) {
@@ -47,14 +47,14 @@ func (e *Executor) clients(i int, f *scenarios.Fault) (healer, error) {
 
 // clientsOf are the client processes that a target names; the instances of a
 // producer are one process.
-func (e *Executor) clientsOf(t *scenarios.Target) (names []Client) {
-	if t.Kind == scenarios.TargetProducer {
+func (e *Executor) clientsOf(t *scenario.Target) (names []Client) {
+	if t.Kind == scenario.TargetProducer {
 		return []Client{{Producer: true, Index: t.Producer}}
 	}
-	if t.Kind == scenarios.TargetService {
+	if t.Kind == scenario.TargetService {
 		return e.instancesOf(t)
 	}
-	one := t.Kind == scenarios.TargetMember
+	one := t.Kind == scenario.TargetMember
 	for g := range e.spec.Groups {
 		for m := range e.spec.Groups[g].Members {
 			if !one || g == t.Group && (t.Node == 0 || t.Node == m+1) {
@@ -67,7 +67,7 @@ func (e *Executor) clientsOf(t *scenarios.Target) (names []Client) {
 
 // deploy restarts the pods of a group one after the other. The pause begins when all consumers of a
 // pod have joined again. Each consumer is a process of its own.
-func (e *Executor) deploy(ctx context.Context, i int, f *scenarios.Fault) error {
+func (e *Executor) deploy(ctx context.Context, i int, f *scenario.Fault) error {
 	for k, names := range slices.Collect(slices.Chunk(e.clientsOf(&f.Target), e.spec.Groups[f.Target.Group].PerPod())) {
 		pod, at, err := e.stopPod(names)
 		if err != nil {
@@ -115,26 +115,26 @@ func (e *Executor) stopPod(names []Client) (pod []Process, first time.Time, err 
 	return pod, first, nil
 }
 
-func breakClient(p Process, f *scenarios.Fault) (time.Time, error) {
+func breakClient(p Process, f *scenario.Fault) (time.Time, error) {
 	switch f.Kind { //nolint:exhaustive // begin sends no other kind here
-	case scenarios.ConsumerCrash, scenarios.ProducerCrash, scenarios.ServiceCrash:
+	case scenario.ConsumerCrash, scenario.ProducerCrash, scenario.ServiceCrash:
 		return p.Kill()
-	case scenarios.ConsumerPause:
+	case scenario.ConsumerPause:
 		return p.Pause()
-	case scenarios.ConsumerStop:
+	case scenario.ConsumerStop:
 		return p.Leave()
-	case scenarios.SlowDownstream:
+	case scenario.SlowDownstream:
 		return p.Slow(f.Factor)
 	default:
 		return time.Time{}, fmt.Errorf("%s is no fault of a client", f.Kind)
 	}
 }
 
-func healClient(p Process, kind scenarios.FaultKind) (time.Time, error) {
+func healClient(p Process, kind scenario.FaultKind) (time.Time, error) {
 	switch kind { //nolint:exhaustive // as above
-	case scenarios.ConsumerPause:
+	case scenario.ConsumerPause:
 		return p.Resume()
-	case scenarios.SlowDownstream:
+	case scenario.SlowDownstream:
 		return p.Slow(1)
 	default:
 		return p.Start()

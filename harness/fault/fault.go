@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/service"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -50,7 +50,7 @@ type Site interface {
 	Cut(ctx context.Context, a, b []Party) (Trouble, error)
 	Lose(ctx context.Context, a, b []Party, loss float64) (Trouble, error)
 	Delay(ctx context.Context, a, b []Party, delay, jitter time.Duration) (Trouble, error)
-	SetTopic(ctx context.Context, topic int, values []scenarios.ConfigChangeValue) (time.Time, error)
+	SetTopic(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error)
 
 	Client(c Client) (Process, error)
 }
@@ -98,7 +98,7 @@ type Applied struct {
 
 // Refused returns why a scenario's faults cannot be done to containers, one
 // sentence a fault, or nil.
-func Refused(spec *scenarios.Spec) []string {
+func Refused(spec *scenario.Spec) []string {
 	var words []string
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
@@ -120,11 +120,11 @@ func Refused(spec *scenarios.Spec) []string {
 }
 
 // namedClient returns the first target of a network fault that names particular clients, or nil.
-func namedClient(f *scenarios.Fault) *scenarios.Target {
-	if f.Kind.Traits().Hits != scenarios.Links {
+func namedClient(f *scenario.Fault) *scenario.Target {
+	if f.Kind.Traits().Hits != scenario.Links {
 		return nil
 	}
-	for _, t := range slices.Concat([]scenarios.Target{f.Target}, f.Between[0], f.Between[1]) {
+	for _, t := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
 		if t.NamesClients() {
 			return &t
 		}
@@ -134,7 +134,7 @@ func namedClient(f *scenarios.Fault) *scenarios.Target {
 
 // An Executor does a scenario's faults to a site.
 type Executor struct {
-	spec *scenarios.Spec
+	spec *scenario.Spec
 	site Site
 	zero time.Time
 	pick func(n int) int // a draw of 0..n-1
@@ -146,7 +146,7 @@ type Executor struct {
 	troubles []Trouble
 	failed   []error
 
-	ofServices []*scenarios.Fault // that stand, and let instances run
+	ofServices []*scenario.Fault // that stand, and let instances run
 	running    bug.WaitGroup
 	tasks      []Task
 	removed    []int              // brokers
@@ -165,7 +165,7 @@ const (
 
 // New returns an executor for a scenario whose time 0 is zero. pick draws for
 // targets that are random; log gets a line for each fault.
-func New(spec *scenarios.Spec, site Site, zero time.Time, pick func(n int) int, log io.Writer) *Executor {
+func New(spec *scenario.Spec, site Site, zero time.Time, pick func(n int) int, log io.Writer) *Executor {
 	e := &Executor{spec: spec, site: site, zero: zero, pick: pick, log: log, nodes: map[int]condition{}}
 	for i := range spec.Faults {
 		e.applied = append(e.applied, Applied{Index: i})
@@ -245,7 +245,7 @@ func (e *Executor) fault(ctx context.Context, i int) error {
 		return nil
 	}
 	heal, err := e.begin(ctx, i, f)
-	if err != nil || heal == nil || f.Duration == scenarios.Forever {
+	if err != nil || heal == nil || f.Duration == scenario.Forever {
 		return err
 	}
 	due := e.Applied()[i].At.Add(f.Duration)
@@ -264,8 +264,8 @@ func (e *Executor) fault(ctx context.Context, i int) error {
 }
 
 // restarts says whether a fault is over when processes start again.
-func restarts(kind scenarios.FaultKind) bool {
-	return kind == scenarios.BrokerCrash || kind == scenarios.BrokerStop || kind == scenarios.DiskLoss || kind == scenarios.ControllerCrash
+func restarts(kind scenario.FaultKind) bool {
+	return kind == scenario.BrokerCrash || kind == scenario.BrokerStop || kind == scenario.DiskLoss || kind == scenario.ControllerCrash
 }
 
 // A healer ends a fault and says when it was over.
@@ -273,28 +273,28 @@ type healer func(ctx context.Context) (time.Time, error)
 
 // begin does a fault now. What it returns heals it; nil when there is nothing to
 // heal.
-func (e *Executor) begin(ctx context.Context, i int, f *scenarios.Fault) (healer, error) {
+func (e *Executor) begin(ctx context.Context, i int, f *scenario.Fault) (healer, error) {
 	switch f.Kind { //nolint:exhaustive // those that Refused names do not come here
-	case scenarios.NetworkPartition, scenarios.NetworkDelay, scenarios.NetworkLoss:
+	case scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss:
 		return e.link(ctx, i, f)
-	case scenarios.ConsumerCrash, scenarios.ConsumerPause, scenarios.ProducerCrash, scenarios.SlowDownstream, scenarios.ConsumerStop, scenarios.ServiceCrash:
+	case scenario.ConsumerCrash, scenario.ConsumerPause, scenario.ProducerCrash, scenario.SlowDownstream, scenario.ConsumerStop, scenario.ServiceCrash:
 		return e.clients(i, f)
-	case scenarios.ServiceSlow, scenarios.ServiceErrors:
+	case scenario.ServiceSlow, scenario.ServiceErrors:
 		return e.trouble(i, f)
-	case scenarios.ConfigChange:
+	case scenario.ConfigChange:
 		at, err := e.site.SetTopic(ctx, f.Topic, f.Change)
 		e.happened(i, at, nil)
 		return nil, err
-	case scenarios.Reassign, scenarios.AddBrokers, scenarios.RemoveBroker:
+	case scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker:
 		return nil, e.reassign(ctx, i, f)
-	case scenarios.ReplaceBroker:
+	case scenario.ReplaceBroker:
 		return nil, e.replaceTarget(ctx, i, f)
-	case scenarios.RollingRestart:
-		if f.Target.Kind == scenarios.TargetMember {
+	case scenario.RollingRestart:
+		if f.Target.Kind == scenario.TargetMember {
 			return nil, e.deploy(ctx, i, f)
 		}
 		return nil, e.rolling(ctx, i, f)
-	case scenarios.BrokerCrash, scenarios.BrokerStop, scenarios.BrokerPause, scenarios.DiskLoss, scenarios.ControllerCrash:
+	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.DiskLoss, scenario.ControllerCrash:
 		return e.servers(ctx, i, f)
 	default:
 		return nil, fmt.Errorf("%s cannot be done to a container", f.Kind)

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/service"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A fakeSite is three brokers and a controller that write down what is done to
@@ -88,7 +89,7 @@ func (s *fakeSite) Delay(_ context.Context, a, b []fault.Party, delay, jitter ti
 	return &fakeTrouble{s, at}, err
 }
 
-func (s *fakeSite) SetTopic(_ context.Context, topic int, values []scenarios.ConfigChangeValue) (time.Time, error) {
+func (s *fakeSite) SetTopic(_ context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
 	return s.did("set %v of topic %d", values, topic)
 }
 
@@ -154,7 +155,7 @@ func (p *fakeProcess) String() string {
 }
 
 // parse makes a scenario with these faults.
-func parse(t *testing.T, faults string) *scenarios.Spec {
+func parse(t *testing.T, faults string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: test
 duration: 60 s
@@ -336,10 +337,10 @@ func TestNetworkFaultOfParticularClientsIsRejected(t *testing.T) {
 	if words := fault.Refused(spec); len(words) != 0 {
 		t.Errorf("all clients together are rejected: %q", words)
 	}
-	member := scenarios.Target{Kind: scenarios.TargetMember, Node: 1}
-	spec.Faults = []scenarios.Fault{
-		{Kind: scenarios.NetworkDelay, Target: scenarios.Target{Kind: scenarios.TargetProducer}},
-		{Kind: scenarios.NetworkPartition, Between: [2][]scenarios.Target{{{Kind: scenarios.TargetBroker, Node: 1}}, {member}}},
+	member := scenario.Target{Kind: scenario.TargetMember, Node: 1}
+	spec.Faults = []scenario.Fault{
+		{Kind: scenario.NetworkDelay, Target: scenario.Target{Kind: scenario.TargetProducer}},
+		{Kind: scenario.NetworkPartition, Between: [2][]scenario.Target{{{Kind: scenario.TargetBroker, Node: 1}}, {member}}},
 	}
 	words := fault.Refused(spec)
 	if len(words) != 2 || !strings.Contains(words[0], "limited to producer") || !strings.Contains(words[1], "limited to member 1 of") {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -70,7 +70,7 @@ const liftPatience = 15 * time.Second
 
 // throttled does a task under a throttle, which does not outlast it. The time that it takes to set one is not the task's.
 func (e *Executor) throttled(ctx context.Context, task int, rate unit.ByteRate, leaders, followers []Partition, do func() error) error {
-	if rate == scenarios.Unthrottled {
+	if rate == scenario.Unthrottled {
 		return do()
 	}
 	asked := time.Now()
@@ -97,7 +97,7 @@ func (e *Executor) settledLayout(ctx context.Context, matters func(Partition) bo
 }
 
 // reassign moves partitions as the models plan it, and waits until they have arrived.
-func (e *Executor) reassign(ctx context.Context, i int, f *scenarios.Fault) error {
+func (e *Executor) reassign(ctx context.Context, i int, f *scenario.Fault) error {
 	task := e.beginTask(Task{Fault: i, From: time.Now()})
 	all, settled := e.settledLayout(ctx, func(p Partition) bool { return f.Move.Topics == nil || slices.Contains(f.Move.Topics, p.Topic) })
 	if !settled {
@@ -108,14 +108,14 @@ func (e *Executor) reassign(ctx context.Context, i int, f *scenarios.Fault) erro
 		placed[p], topics[p] = all[p].Replicas, all[p].Topic
 	}
 	var from, to, gains []Partition
-	for p, replicas := range scenarios.Reassigned(e.spec, f, placed, topics) {
+	for p, replicas := range scenario.Reassigned(e.spec, f, placed, topics) {
 		if replicas != nil {
 			from, to = append(from, all[p]), append(to, all[p].on(replicas))
 			gains = append(gains, all[p].on(slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return slices.Contains(placed[p], b) })))
 		}
 	}
 	named := f.Move.Fill
-	if f.Kind == scenarios.RemoveBroker {
+	if f.Kind == scenario.RemoveBroker {
 		named = []int{f.Target.Node}
 	}
 	e.happened(i, time.Now(), named)
@@ -124,7 +124,7 @@ func (e *Executor) reassign(ctx context.Context, i int, f *scenarios.Fault) erro
 			return err
 		}
 		e.endTask(task)
-		if f.Kind != scenarios.RemoveBroker {
+		if f.Kind != scenario.RemoveBroker {
 			return nil
 		}
 		return e.remove(ctx, f.Target.Node)
@@ -152,7 +152,7 @@ func (e *Executor) remove(ctx context.Context, node int) error {
 	if e.condition(node) != standing {
 		return nil
 	}
-	_, err := e.hit(ctx, scenarios.BrokerStop, node)
+	_, err := e.hit(ctx, scenario.BrokerStop, node)
 	return err
 }
 
@@ -163,7 +163,7 @@ func (e *Executor) isRemoved(node int) bool {
 }
 
 // replaceTarget replaces the broker that a fault names.
-func (e *Executor) replaceTarget(ctx context.Context, i int, f *scenarios.Fault) error {
+func (e *Executor) replaceTarget(ctx context.Context, i int, f *scenario.Fault) error {
 	nodes, why, err := e.resolve(ctx, f, &f.Target)
 	if why != "" {
 		e.skip(i, why)
@@ -176,7 +176,7 @@ func (e *Executor) replaceTarget(ctx context.Context, i int, f *scenarios.Fault)
 }
 
 // replace ends the broker of a task, starts it without its data, and waits until it is in sync again.
-func (e *Executor) replace(ctx context.Context, task int, move *scenarios.Move) error {
+func (e *Executor) replace(ctx context.Context, task int, move *scenario.Move) error {
 	t := e.Tasks()[task]
 	node := t.replaces
 	all, settled := e.settledLayout(ctx, func(Partition) bool { return false })
@@ -215,9 +215,9 @@ func (e *Executor) replace(ctx context.Context, task int, move *scenarios.Move) 
 func (e *Executor) empty(ctx context.Context, node int) (err error) {
 	switch e.condition(node) {
 	case standing:
-		_, err = e.hit(ctx, scenarios.BrokerStop, node)
+		_, err = e.hit(ctx, scenario.BrokerStop, node)
 	case paused:
-		_, err = e.hit(ctx, scenarios.BrokerCrash, node)
+		_, err = e.hit(ctx, scenario.BrokerCrash, node)
 	case stopping, down:
 	}
 	if err == nil && e.condition(node) == stopping {

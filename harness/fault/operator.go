@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // OperatorLog is what the cluster's operator has done. Run must have returned.
@@ -18,7 +19,7 @@ func (e *Executor) OperatorLog() []operator.Entry {
 }
 
 // askOperator hands it a rolling restart.
-func (e *Executor) askOperator(i int, f *scenarios.Fault, nodes []int) {
+func (e *Executor) askOperator(i int, f *scenario.Fault, nodes []int) {
 	e.happened(i, time.Now(), nodes)
 	roll := operator.Roll{ID: e.beginTask(Task{Fault: i, From: time.Now()}), Brokers: nodes, Away: f.Duration, Pause: f.Pause}
 	e.mutex.Lock()
@@ -54,7 +55,7 @@ func (e *Executor) do(ctx context.Context, action operator.Action) (err error) {
 	case operator.Replace:
 		task := e.beginTask(Task{Fault: -1, From: time.Now(), replaces: node})
 		e.meanwhile(ctx, "the operator", func() error {
-			return e.replace(ctx, task, &scenarios.Move{Throttle: e.spec.Clusters[0].Operator.Throttle})
+			return e.replace(ctx, task, &scenario.Move{Throttle: e.spec.Clusters[0].Operator.Throttle})
 		})
 	case operator.Elect:
 		_ = e.site.Elect(ctx) // it sees that leaders are still displaced, and asks again
@@ -67,7 +68,7 @@ func (e *Executor) do(ctx context.Context, action operator.Action) (err error) {
 
 // stopForOperator stops a broker of the rolling restart that is under way.
 func (e *Executor) stopForOperator(ctx context.Context, node int) error {
-	at, err := e.hit(ctx, scenarios.BrokerStop, node)
+	at, err := e.hit(ctx, scenario.BrokerStop, node)
 	if err != nil {
 		return err
 	}
@@ -146,12 +147,12 @@ func (e *Executor) minISR(p Partition, now time.Duration) int {
 	minISR, since := e.spec.Topics[p.Topic].Config.MinInsyncReplicas, time.Duration(0)
 	for i := range e.spec.Faults {
 		f := &e.spec.Faults[i]
-		if f.Kind != scenarios.ConfigChange || f.Topic != p.Topic || f.At < since || f.At > now {
+		if f.Kind != scenario.ConfigChange || f.Topic != p.Topic || f.At < since || f.At > now {
 			continue
 		}
 		for _, c := range f.Change {
-			var config scenarios.TopicConfig
-			if c.Name == "min.insync.replicas" && scenarios.ApplyTopicSetting(&config, c.Name, c.Value) == nil {
+			var config scenario.TopicConfig
+			if c.Name == "min.insync.replicas" && kafkaconfig.ApplyTopicSetting(&config, c.Name, c.Value) == nil {
 				minISR, since = config.MinInsyncReplicas, f.At
 			}
 		}

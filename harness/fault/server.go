@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // lookInterval is how often a rolling restart looks whether it can go on.
@@ -17,7 +17,7 @@ const lookInterval = 100 * time.Millisecond
 const headStart = time.Second
 
 // servers breaks brokers or controllers.
-func (e *Executor) servers(ctx context.Context, i int, f *scenarios.Fault) (healer, error) {
+func (e *Executor) servers(ctx context.Context, i int, f *scenario.Fault) (healer, error) {
 	nodes, why, err := e.resolve(ctx, f, &f.Target)
 	if err != nil {
 		return nil, err
@@ -47,18 +47,18 @@ func (e *Executor) servers(ctx context.Context, i int, f *scenarios.Fault) (heal
 }
 
 // hit does a fault to one server.
-func (e *Executor) hit(ctx context.Context, kind scenarios.FaultKind, node int) (at time.Time, err error) {
+func (e *Executor) hit(ctx context.Context, kind scenario.FaultKind, node int) (at time.Time, err error) {
 	switch kind { //nolint:exhaustive // begin sends no other kind here
-	case scenarios.BrokerPause:
+	case scenario.BrokerPause:
 		e.set(node, paused)
 		return e.site.Pause(ctx, node)
-	case scenarios.BrokerStop:
+	case scenario.BrokerStop:
 		e.set(node, stopping)
 		return e.site.Terminate(ctx, node)
 	default:
 	}
 	e.set(node, down)
-	if at, err = e.site.Kill(ctx, node); err == nil && kind == scenarios.DiskLoss {
+	if at, err = e.site.Kill(ctx, node); err == nil && kind == scenario.DiskLoss {
 		err = e.site.LoseData(ctx, node)
 	}
 	return at, err
@@ -66,12 +66,12 @@ func (e *Executor) hit(ctx context.Context, kind scenarios.FaultKind, node int) 
 
 // repair brings servers back, at the moment due if that is still to come. One that is
 // still stopping comes back when it has stopped.
-func (e *Executor) repair(ctx context.Context, kind scenarios.FaultKind, nodes []int, due time.Time) (last time.Time, err error) {
+func (e *Executor) repair(ctx context.Context, kind scenario.FaultKind, nodes []int, due time.Time) (last time.Time, err error) {
 	for _, n := range nodes {
 		switch {
 		case e.condition(n) == standing: // it was replaced
 			last = time.Now()
-		case kind == scenarios.BrokerPause:
+		case kind == scenario.BrokerPause:
 			last, err = e.site.Resume(ctx, n)
 		default:
 			if e.condition(n) == stopping {
@@ -104,7 +104,7 @@ func (e *Executor) start(ctx context.Context, node int, due time.Time) (time.Tim
 
 // rolling restarts brokers one after the other: stop one, start it when its time
 // away is over, wait until it serves, pause, go on.
-func (e *Executor) rolling(ctx context.Context, i int, f *scenarios.Fault) error {
+func (e *Executor) rolling(ctx context.Context, i int, f *scenario.Fault) error {
 	nodes, why, err := e.resolve(ctx, f, &f.Target)
 	if err != nil {
 		return err
@@ -121,7 +121,7 @@ func (e *Executor) rolling(ctx context.Context, i int, f *scenarios.Fault) error
 		if !e.await(ctx, func() (bool, error) { return e.condition(n) == standing, nil }) {
 			return nil
 		}
-		at, err := e.hit(ctx, scenarios.BrokerStop, n)
+		at, err := e.hit(ctx, scenario.BrokerStop, n)
 		if err != nil {
 			return err
 		}
@@ -163,7 +163,7 @@ func (e *Executor) await(ctx context.Context, holds func() (bool, error)) bool {
 }
 
 // link cuts, thins out or delays what passes between two sides.
-func (e *Executor) link(ctx context.Context, i int, f *scenarios.Fault) (healer, error) {
+func (e *Executor) link(ctx context.Context, i int, f *scenario.Fault) (healer, error) {
 	sides, why, err := e.sides(ctx, f)
 	if err != nil {
 		return nil, err
@@ -174,9 +174,9 @@ func (e *Executor) link(ctx context.Context, i int, f *scenarios.Fault) (healer,
 	}
 	var t Trouble
 	switch {
-	case f.Kind == scenarios.NetworkDelay:
+	case f.Kind == scenario.NetworkDelay:
 		t, err = e.site.Delay(ctx, sides[0], sides[1], f.Delay, f.Jitter)
-	case f.Kind == scenarios.NetworkLoss && f.Loss < 1:
+	case f.Kind == scenario.NetworkLoss && f.Loss < 1:
 		t, err = e.site.Lose(ctx, sides[0], sides[1], f.Loss)
 	default:
 		t, err = e.site.Cut(ctx, sides[0], sides[1])
@@ -208,9 +208,9 @@ func nodesOf(parties []Party, brokers []int) (nodes []int) {
 
 // sides are the parties on both sides of a network fault; a single target stands
 // against everybody else.
-func (e *Executor) sides(ctx context.Context, f *scenarios.Fault) (sides [2][]Party, why string, err error) {
+func (e *Executor) sides(ctx context.Context, f *scenario.Fault) (sides [2][]Party, why string, err error) {
 	if len(f.Between[0]) == 0 {
-		sides[0], why, err = e.parties(ctx, f, []scenarios.Target{f.Target})
+		sides[0], why, err = e.parties(ctx, f, []scenario.Target{f.Target})
 		for _, n := range e.everybody() {
 			sides[1] = append(sides[1], Party{Node: n})
 		}
@@ -226,9 +226,9 @@ func (e *Executor) sides(ctx context.Context, f *scenarios.Fault) (sides [2][]Pa
 }
 
 // parties are those that a list of targets names.
-func (e *Executor) parties(ctx context.Context, f *scenarios.Fault, targets []scenarios.Target) (list []Party, why string, err error) {
+func (e *Executor) parties(ctx context.Context, f *scenario.Fault, targets []scenario.Target) (list []Party, why string, err error) {
 	for k := range targets {
-		if targets[k].Kind == scenarios.TargetClients {
+		if targets[k].Kind == scenario.TargetClients {
 			list = append(list, Party{Clients: true})
 			continue
 		}
@@ -251,46 +251,46 @@ func (e *Executor) everybody() []int {
 }
 
 // resolve finds the nodes that a fault's target names now, or says why there is none.
-func (e *Executor) resolve(ctx context.Context, f *scenarios.Fault, t *scenarios.Target) (nodes []int, why string, err error) {
+func (e *Executor) resolve(ctx context.Context, f *scenario.Fault, t *scenario.Target) (nodes []int, why string, err error) {
 	switch t.Kind {
-	case scenarios.TargetBroker, scenarios.TargetController:
+	case scenario.TargetBroker, scenario.TargetController:
 		return []int{t.Node}, "", nil
-	case scenarios.TargetActiveController:
+	case scenario.TargetActiveController:
 		n, err := e.site.ActiveController(ctx)
 		if err == nil && n == 0 {
 			why = "no controller is active"
 		}
 		return []int{n}, why, err
-	case scenarios.TargetLeaderOf, scenarios.TargetFollowerOf:
+	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		return e.replica(ctx, t)
-	case scenarios.TargetRandomBroker:
+	case scenario.TargetRandomBroker:
 		up := slices.DeleteFunc(slices.Clone(e.site.Brokers()), func(n int) bool { return e.condition(n) != standing })
 		if len(up) == 0 {
 			return nil, "no broker is up", nil
 		}
 		return []int{up[e.pick(len(up))]}, "", nil
-	case scenarios.TargetEach, scenarios.TargetCluster:
+	case scenario.TargetEach, scenario.TargetCluster:
 		return slices.Clone(e.site.Brokers()), "", nil
-	case scenarios.TargetRack:
+	case scenario.TargetRack:
 		for _, b := range e.spec.Clusters[0].Brokers {
 			if b.Rack == t.Rack {
 				nodes = append(nodes, b.ID)
 			}
 		}
 		return append(nodes, f.TakenAlong(&e.spec.Clusters[0], t)...), "", nil
-	case scenarios.NoTarget, scenarios.TargetMember, scenarios.TargetProducer, scenarios.TargetClients, scenarios.TargetService, scenarios.TargetNode:
+	case scenario.NoTarget, scenario.TargetMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetNode:
 	}
 	return nil, "", errors.New("its target names no broker and no controller")
 }
 
 // replica finds the broker that leads a partition, or the first live one that
 // follows.
-func (e *Executor) replica(ctx context.Context, t *scenarios.Target) (nodes []int, why string, err error) {
+func (e *Executor) replica(ctx context.Context, t *scenario.Target) (nodes []int, why string, err error) {
 	leader, replicas, err := e.site.Leader(ctx, t.Topic, t.Partition)
 	if err != nil {
 		return nil, "", err
 	}
-	if t.Kind == scenarios.TargetLeaderOf {
+	if t.Kind == scenario.TargetLeaderOf {
 		if leader == 0 {
 			return nil, "the partition has no leader", nil
 		}

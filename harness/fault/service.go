@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/service"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // instancesOf are the processes of a service that a target names.
-func (e *Executor) instancesOf(t *scenarios.Target) (names []Client) {
+func (e *Executor) instancesOf(t *scenario.Target) (names []Client) {
 	for n := 1; n <= e.spec.Services[t.Service].Instances; n++ {
 		if t.Node == 0 || t.Node == n {
 			names = append(names, Client{Service: true, Index: t.Service, Member: n})
@@ -20,7 +20,7 @@ func (e *Executor) instancesOf(t *scenarios.Target) (names []Client) {
 }
 
 // trouble makes instances slow, or has them answer with errors. One that is down is so when it is back.
-func (e *Executor) trouble(i int, f *scenarios.Fault) (healer, error) {
+func (e *Executor) trouble(i int, f *scenario.Fault) (healer, error) {
 	at, err := e.changeTroubles(f, true)
 	if err != nil {
 		return nil, err
@@ -30,10 +30,10 @@ func (e *Executor) trouble(i int, f *scenarios.Fault) (healer, error) {
 }
 
 // changeTroubles begins or ends a fault, and tells each instance that it hits all that is wrong with it now.
-func (e *Executor) changeTroubles(f *scenarios.Fault, begins bool) (time.Time, error) {
+func (e *Executor) changeTroubles(f *scenario.Fault, begins bool) (time.Time, error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.ofServices = slices.DeleteFunc(e.ofServices, func(o *scenarios.Fault) bool { return o == f })
+	e.ofServices = slices.DeleteFunc(e.ofServices, func(o *scenario.Fault) bool { return o == f })
 	if begins {
 		e.ofServices = append(e.ofServices, f)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Tick is the step at which what changes with time is sampled, from the scenario's time
@@ -22,7 +22,7 @@ type instant = time.Duration
 // An accounting is an account in the making.
 type accounting struct {
 	o    *Observed
-	spec *scenarios.Spec
+	spec *scenario.Spec
 	end  instant // of the run
 	load instant // its end
 	warm instant // the end of the warm-up
@@ -148,7 +148,7 @@ func (a *accounting) lives(role string, index, member int) (files []*journal.Fil
 
 // killed finds when a fault of a kind ended a client process that has left no last
 // words: the first such fault from its last entry on. hits says whom it hit.
-func (a *accounting) killed(kind scenarios.FaultKind, last instant, hits func(t *scenarios.Target) bool) (instant, bool) {
+func (a *accounting) killed(kind scenario.FaultKind, last instant, hits func(t *scenario.Target) bool) (instant, bool) {
 	// An entry that was under way when the fault was noted bears a time just behind it.
 	const slack = 100 * time.Millisecond
 	first, found := instant(0), false

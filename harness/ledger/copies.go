@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A copied is a record that a member of a group made of one that it had read.
@@ -96,7 +96,7 @@ func (a *accounting) settleCopies() {
 		}
 	})
 	for _, c := range a.copies {
-		once := a.spec.Groups[c.group].Delivery == scenarios.ExactlyOnce
+		once := a.spec.Groups[c.group].Delivery == scenario.ExactlyOnce
 		switch {
 		case c.through != 0:
 			c.of.through |= 1 << c.group
@@ -114,7 +114,7 @@ func (a *accounting) copiers(topic uint16) (groups uint32, final bool) {
 	for g := range a.spec.Groups {
 		if s := &a.spec.Groups[g]; s.Writer != nil && slices.Contains(s.Topics, int(topic)) {
 			groups |= 1 << g
-			final = final || s.Delivery == scenarios.AtMostOnce
+			final = final || s.Delivery == scenario.AtMostOnce
 		}
 	}
 	return groups, final
@@ -122,7 +122,7 @@ func (a *accounting) copiers(topic uint16) (groups uint32, final bool) {
 
 // inDoubt says whether what a group has processed counts only when its transaction is committed.
 func (a *accounting) inDoubt(b *groupBook) bool {
-	return a.spec.Groups[b.index].Delivery == scenarios.ExactlyOnce
+	return a.spec.Groups[b.index].Delivery == scenario.ExactlyOnce
 }
 
 // decide counts what was processed of a partition below an offset that is committed now.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -225,8 +225,8 @@ func partitionOf(e *journal.Entry) Partition { return Partition{e.Topic, e.Parti
 // memberDeath is when a member's process without last words died.
 func (a *accounting) memberDeath(group, member int, file *journal.File) instant {
 	last := a.lastEntry(file)
-	at, expected := a.killed(scenarios.ConsumerCrash, last, func(t *scenarios.Target) bool {
-		return t.Kind == scenarios.TargetMember && t.Group == group && t.Node == member
+	at, expected := a.killed(scenario.ConsumerCrash, last, func(t *scenario.Target) bool {
+		return t.Kind == scenario.TargetMember && t.Group == group && t.Node == member
 	})
 	if !expected {
 		a.disturbed("member %d of group %s died unasked at %s", member, a.spec.Groups[group].Name, last)
@@ -240,7 +240,7 @@ func (a *accounting) readPauses(b *groupBook) {
 	for i := range a.o.Faults {
 		f := &a.o.Faults[i]
 		s := &a.spec.Faults[f.Index]
-		if s.Kind != scenarios.ConsumerPause || f.At.IsZero() || s.Target.Group != b.index {
+		if s.Kind != scenario.ConsumerPause || f.At.IsZero() || s.Target.Group != b.index {
 			continue
 		}
 		at, first := a.at(f.At), 0

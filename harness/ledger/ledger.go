@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A finalLog is a partition's log as it was read back, and what is known of
@@ -241,7 +241,7 @@ func (a *accounting) settleRecord(p int, r *record) {
 	}
 	s := &a.producers[p].sum
 	mask := a.topics[r.topic].mask
-	confirmed := r.fate == acked && a.spec.Producers[p].Config.Acks != scenarios.AcksNone
+	confirmed := r.fate == acked && a.spec.Producers[p].Config.Acks != scenario.AcksNone
 	retired := r.offset >= 0 && r.partition != nowhere && r.offset < a.partition(Partition{r.topic, r.partition}).log.start
 	aborted := !retired && a.aborted(p, r)
 	if confirmed && r.offset >= 0 && !retired && !aborted {

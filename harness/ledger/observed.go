@@ -7,11 +7,11 @@ package ledger
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Partition names a partition of the scenario.
@@ -68,7 +68,7 @@ type ClockSample struct {
 
 // Observed is everything that is known of a run.
 type Observed struct {
-	Spec  *scenarios.Spec
+	Spec  *scenario.Spec
 	Index int         // of the repetition
 	Grid  result.Grid // of the series
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -75,12 +75,12 @@ func (a *accounting) readPartitions() error {
 		a.topics[t].partitions = make([]partitionBook, a.spec.Topics[t].Partitions)
 	}
 	for p := range a.spec.Producers {
-		if a.spec.Producers[p].Config.Acks == scenarios.AcksAll {
+		if a.spec.Producers[p].Config.Acks == scenario.AcksAll {
 			a.topics[a.spec.Producers[p].Topic].all = true
 		}
 	}
 	for g := range a.spec.Groups {
-		if w := a.spec.Groups[g].Writer; w != nil && w.Config.Acks == scenarios.AcksAll {
+		if w := a.spec.Groups[g].Writer; w != nil && w.Config.Acks == scenario.AcksAll {
 			a.topics[w.Topic].all = true
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -253,7 +253,7 @@ func (a *accounting) death(p int, file *journal.File) instant {
 		return at
 	}
 	last := a.lastEntry(file)
-	at, expected := a.killed(scenarios.ProducerCrash, last, func(t *scenarios.Target) bool { return t.Producer == p })
+	at, expected := a.killed(scenario.ProducerCrash, last, func(t *scenario.Target) bool { return t.Producer == p })
 	if !expected {
 		a.disturbed("producer %s died unasked at %s", a.spec.Producers[p].Name, last)
 		return last

@@ -9,11 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const random = `
@@ -171,7 +171,7 @@ func (d *draw) hand(l life, p int, from, to time.Duration, killed bool) {
 				continue
 			}
 			e.At, e.Kind = at(answered), journal.Acked
-			if d.o.Spec.Producers[p].Config.Acks == scenarios.AcksNone {
+			if d.o.Spec.Producers[p].Config.Acks == scenario.AcksNone {
 				e.Offset = -1
 			}
 			if d.chance(20) {

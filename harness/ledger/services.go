@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -122,7 +122,7 @@ func (a *accounting) readInstance(file *journal.File, steps []threadStep) []thre
 // instanceDeath is when an instance without last words died, and whether a fault killed it.
 func (a *accounting) instanceDeath(file *journal.File) (instant, bool) {
 	last, h := a.lastEntry(file), &file.Header
-	at, expected := a.killed(scenarios.ServiceCrash, last, func(t *scenarios.Target) bool {
+	at, expected := a.killed(scenario.ServiceCrash, last, func(t *scenario.Target) bool {
 		return t.Service == h.Index && (t.Node == 0 || t.Node == h.Member)
 	})
 	if !expected {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // advance lets happen to a group what happened until an instant. Before time 0 it
@@ -69,7 +69,7 @@ func (a *accounting) happen(b *groupBook, e *event) {
 	case journal.Committed:
 		s.committed = e.entry.Offset
 		a.decide(b, s, s.committed, e.at)
-		if a.spec.Groups[b.index].Commit != scenarios.CommitBeforeProcessing { // it may have passed markers
+		if a.spec.Groups[b.index].Commit != scenario.CommitBeforeProcessing { // it may have passed markers
 			s.processed = max(s.processed, s.committed)
 		}
 	case journal.CommitFailed:

@@ -5,7 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // clients is the node that stands for all clients.
@@ -84,27 +85,27 @@ func (a *accounting) until(f *Applied) instant {
 	return min(a.at(f.Healed), a.end)
 }
 
-func (a *accounting) readFault(f *Applied, s *scenarios.Fault) {
+func (a *accounting) readFault(f *Applied, s *scenario.Fault) {
 	switch s.Kind { //nolint:exhaustive // the others leave brokers and networks alone
-	case scenarios.BrokerCrash, scenarios.MachineLoss, scenarios.RackLoss, scenarios.DiskLoss, scenarios.ControllerCrash,
-		scenarios.BrokerPause, scenarios.BrokerStop:
+	case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.ControllerCrash,
+		scenario.BrokerPause, scenario.BrokerStop:
 		for _, n := range f.Brokers {
 			a.readBlow(f, s.Kind, n)
 		}
-	case scenarios.ReplaceBroker:
-		a.readBlow(f, scenarios.BrokerStop, f.Brokers[0])
-	case scenarios.RollingRestart:
+	case scenario.ReplaceBroker:
+		a.readBlow(f, scenario.BrokerStop, f.Brokers[0])
+	case scenario.RollingRestart:
 		a.readRolling(f)
-	case scenarios.NetworkPartition:
+	case scenario.NetworkPartition:
 		a.readCut(f, s)
-	case scenarios.NetworkLoss:
+	case scenario.NetworkLoss:
 		if s.Loss >= 1 {
 			a.readCut(f, s)
 		}
-	case scenarios.ConfigChange:
+	case scenario.ConfigChange:
 		topic := a.spec.Topics[s.Topic].Config
 		for _, c := range s.Change {
-			if err := scenarios.ApplyTopicSetting(&topic, c.Name, c.Value); err == nil && c.Name == "min.insync.replicas" {
+			if err := kafkaconfig.ApplyTopicSetting(&topic, c.Name, c.Value); err == nil && c.Name == "min.insync.replicas" {
 				a.world.minISR = append(a.world.minISR, setting{from: a.at(f.At), topic: s.Topic, value: topic.MinInsyncReplicas})
 			}
 		}
@@ -112,14 +113,14 @@ func (a *accounting) readFault(f *Applied, s *scenarios.Fault) {
 }
 
 // readBlow notes what a fault does to one broker.
-func (a *accounting) readBlow(f *Applied, kind scenarios.FaultKind, node int) {
+func (a *accounting) readBlow(f *Applied, kind scenario.FaultKind, node int) {
 	w := &a.world
-	c := condition{node: node, from: a.at(f.At), to: a.until(f), frozen: kind == scenarios.BrokerPause}
+	c := condition{node: node, from: a.at(f.At), to: a.until(f), frozen: kind == scenario.BrokerPause}
 	w.transitions = append(w.transitions, transition{at: c.from, node: node})
 	if c.frozen && !f.Healed.IsZero() {
 		w.transitions = append(w.transitions, transition{at: c.to, node: node, healed: true})
 	}
-	if kind == scenarios.BrokerStop {
+	if kind == scenario.BrokerStop {
 		gone, released := a.released(node, c.from)
 		if !released || gone >= c.to {
 			return
@@ -186,7 +187,7 @@ func (a *accounting) readRolling(f *Applied) {
 
 // readCut notes a cut, and the brokers that it parts from the active controller:
 // they will be replaced where they lead.
-func (a *accounting) readCut(f *Applied, s *scenarios.Fault) {
+func (a *accounting) readCut(f *Applied, s *scenario.Fault) {
 	w := &a.world
 	c := cut{sides: a.sides(f, s), from: a.at(f.At), to: a.until(f)}
 	active, known := a.o.History.ActiveController(f.At)
@@ -207,7 +208,7 @@ func (a *accounting) readCut(f *Applied, s *scenarios.Fault) {
 
 // sides are the nodes on both sides of a network fault, as they were named when it
 // began; a single target stands against everybody else.
-func (a *accounting) sides(f *Applied, s *scenarios.Fault) (sides [2][]int) {
+func (a *accounting) sides(f *Applied, s *scenario.Fault) (sides [2][]int) {
 	if len(s.Between[0]) > 0 {
 		for k := range s.Between {
 			for i := range s.Between[k] {
@@ -237,43 +238,43 @@ func (a *accounting) servers() (all []int) {
 }
 
 // nodes are what a target named when its fault began.
-func (a *accounting) nodes(f *Applied, t *scenarios.Target) (nodes []int) {
+func (a *accounting) nodes(f *Applied, t *scenario.Target) (nodes []int) {
 	switch t.Kind {
-	case scenarios.TargetBroker, scenarios.TargetController:
+	case scenario.TargetBroker, scenario.TargetController:
 		return []int{t.Node}
-	case scenarios.TargetActiveController:
+	case scenario.TargetActiveController:
 		if active, known := a.o.History.ActiveController(f.At); known {
 			return []int{int(active)}
 		}
 		return nil
-	case scenarios.TargetLeaderOf, scenarios.TargetFollowerOf:
+	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		return a.replicas(f, t)
-	case scenarios.TargetRack:
+	case scenario.TargetRack:
 		for i := range a.spec.Clusters[0].Brokers {
 			if a.spec.Clusters[0].Brokers[i].Rack == t.Rack {
 				nodes = append(nodes, i+1)
 			}
 		}
 		return append(nodes, a.spec.Faults[f.Index].TakenAlong(&a.spec.Clusters[0], t)...)
-	case scenarios.TargetRandomBroker:
+	case scenario.TargetRandomBroker:
 		return f.Brokers
-	case scenarios.TargetEach, scenarios.TargetCluster:
+	case scenario.TargetEach, scenario.TargetCluster:
 		for i := range a.spec.Clusters[0].Brokers {
 			nodes = append(nodes, i+1)
 		}
 		return nodes
-	case scenarios.NoTarget, scenarios.TargetMember, scenarios.TargetProducer, scenarios.TargetClients, scenarios.TargetService, scenarios.TargetNode:
+	case scenario.NoTarget, scenario.TargetMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetNode:
 	}
 	return []int{clients}
 }
 
 // replicas are the leader of a partition, or the first live replica that follows.
-func (a *accounting) replicas(f *Applied, t *scenarios.Target) []int {
+func (a *accounting) replicas(f *Applied, t *scenario.Target) []int {
 	state, known := a.o.History.Partition(f.At, a.spec.Topics[t.Topic].Name, int32(t.Partition))
 	if !known {
 		return nil
 	}
-	if t.Kind == scenarios.TargetLeaderOf {
+	if t.Kind == scenario.TargetLeaderOf {
 		return []int{int(state.Leader)}
 	}
 	for _, b := range state.Replicas {

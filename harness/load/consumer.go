@@ -12,7 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/service"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -23,7 +23,7 @@ const leaveLimit = 12 * time.Second
 // A member is one group member: a client and the application that polls it.
 type member struct {
 	*runner
-	group     *scenarios.Group
+	group     *scenario.Group
 	client    *kgo.Client
 	topics    map[string]uint16 // by name: index in Spec.Topics
 	positions positions
@@ -69,7 +69,7 @@ func (r *runner) consume(ctx context.Context) error {
 }
 
 // transacts says whether what the member reads and what it writes are one transaction.
-func (m *member) transacts() bool { return m.group.Delivery == scenarios.ExactlyOnce }
+func (m *member) transacts() bool { return m.group.Delivery == scenario.ExactlyOnce }
 
 // awaitPhase waits until the member may start its client.
 func (m *member) awaitPhase(ctx context.Context) {
@@ -120,7 +120,7 @@ func (m *member) poll(ctx, polling context.Context) error {
 		polling = limited
 	}
 	most := 0 // no limit
-	if m.group.Config.MaxPollRecords != scenarios.Unbounded {
+	if m.group.Config.MaxPollRecords != scenario.Unbounded {
 		most = int(m.group.Config.MaxPollRecords)
 	}
 	asked := now()
@@ -132,9 +132,9 @@ func (m *member) poll(ctx, polling context.Context) error {
 	m.complain(fetches)
 	taken := m.positions.taken(fetches)
 	records := m.take(fetches, began)
-	if m.group.Delivery == scenarios.AtMostOnce {
+	if m.group.Delivery == scenario.AtMostOnce {
 		records = m.commitFirst(ctx, polling, taken, records)
-	} else if m.group.Commit == scenarios.CommitBeforeProcessing {
+	} else if m.group.Commit == scenario.CommitBeforeProcessing {
 		if at := m.positions.uncommitted(true); len(at) > 0 {
 			m.client.CommitOffsets(ctx, at, m.committed)
 		}
@@ -147,7 +147,7 @@ func (m *member) poll(ctx, polling context.Context) error {
 	switch {
 	case m.transacts() && now() >= m.copies.due:
 		m.endTransaction(ctx)
-	case !m.transacts() && m.group.Commit == scenarios.CommitAfterEachPoll:
+	case !m.transacts() && m.group.Commit == scenario.CommitAfterEachPoll:
 		m.commit(ctx)
 	}
 	return nil
@@ -215,7 +215,7 @@ func (m *member) complain(fetches kgo.Fetches) {
 
 // commit commits the positions of what is processed and waits for the answer.
 func (m *member) commit(ctx context.Context) {
-	early := m.group.Commit == scenarios.CommitBeforeProcessing
+	early := m.group.Commit == scenario.CommitBeforeProcessing
 	if at := m.positions.uncommitted(early); len(at) > 0 {
 		m.client.CommitOffsetsSync(ctx, at, m.committed)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -31,7 +31,7 @@ func (m *member) settings() (*settings, error) {
 	s.set("ConsumerGroup", group, kgo.ConsumerGroup(group))
 	s.set("ConsumeTopics", strings.Join(topics, ","), kgo.ConsumeTopics(topics...))
 	m.balancer(s)
-	if m.group.Protocol != scenarios.ConsumerProtocol {
+	if m.group.Protocol != scenario.ConsumerProtocol {
 		s.set("SessionTimeout", c.SessionTimeout, kgo.SessionTimeout(c.SessionTimeout))
 		s.set("HeartbeatInterval", c.HeartbeatInterval, kgo.HeartbeatInterval(c.HeartbeatInterval))
 	}
@@ -63,18 +63,18 @@ func (m *member) settings() (*settings, error) {
 // balancer chooses the protocol and the assignor.
 func (m *member) balancer(s *settings) {
 	switch m.group.Protocol {
-	case scenarios.Eager:
+	case scenario.Eager:
 		switch m.group.Config.Assignor {
-		case scenarios.RangeAssignor:
+		case scenario.RangeAssignor:
 			s.set("Balancers", "range", kgo.Balancers(kgo.RangeBalancer()))
-		case scenarios.RoundRobinAssignor:
+		case scenario.RoundRobinAssignor:
 			s.set("Balancers", "roundrobin", kgo.Balancers(kgo.RoundRobinBalancer()))
-		case scenarios.StickyAssignor:
+		case scenario.StickyAssignor:
 			s.set("Balancers", "sticky", kgo.Balancers(kgo.StickyBalancer()))
 		}
-	case scenarios.Cooperative:
+	case scenario.Cooperative:
 		s.set("Balancers", "cooperative-sticky", kgo.Balancers(kgo.CooperativeStickyBalancer()))
-	case scenarios.ConsumerProtocol:
+	case scenario.ConsumerProtocol:
 		s.set("ServerSideBalancer", "uniform", kgo.ServerSideBalancer())
 	}
 }
@@ -101,7 +101,7 @@ func (m *member) reset(s *settings) {
 // commits what was polled before the poll in hand: nothing of it counts as
 // processed before the next poll begins.
 func (m *member) commits(s *settings) {
-	if m.group.Commit != scenarios.CommitAfterProcessing {
+	if m.group.Commit != scenario.CommitAfterProcessing {
 		s.set("DisableAutoCommit", true, kgo.DisableAutoCommit())
 		return
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A copier writes what a member makes of the records that it reads, one for each, with the member's own client.
@@ -27,7 +27,7 @@ type copier struct {
 const copyLives = 1 << 40
 
 // newCopier returns the copier of a member whose group forwards what it reads, else nil.
-func newCopier(r *runner, g *scenarios.Group) *copier {
+func newCopier(r *runner, g *scenario.Group) *copier {
 	if g.Writer == nil {
 		return nil
 	}
@@ -39,7 +39,7 @@ func newCopier(r *runner, g *scenarios.Group) *copier {
 
 // connect makes the member's client, which also writes if the member does.
 func (m *member) connect(options []kgo.Opt) (err error) {
-	if m.group.Delivery != scenarios.ExactlyOnce {
+	if m.group.Delivery != scenario.ExactlyOnce {
 		m.client, err = kgo.NewClient(options...)
 	} else if m.copies.session, err = kgo.NewGroupTransactSession(options...); err == nil {
 		m.client = m.copies.session.Client()

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mostDraws is how many processing times a Java member has before they come again: their
@@ -75,7 +75,7 @@ func (p *Plan) java() (*javaPlan, error) {
 
 // javaSettings are those that the scenario gives, by Kafka's names as they are, and where
 // the cluster is.
-func (p *Plan) javaSettings(given []scenarios.Setting, quota *scenarios.Quota, instance int) map[string]string {
+func (p *Plan) javaSettings(given []scenario.Setting, quota *scenario.Quota, instance int) map[string]string {
 	all := map[string]string{}
 	for _, s := range given {
 		all[s.Name] = strings.TrimSpace(s.Value)
@@ -120,31 +120,31 @@ func (p *Plan) javaMember(j *javaPlan) {
 		settings["group.instance.id"] += "-" + strconv.Itoa(p.Member)
 	}
 	switch g.Protocol {
-	case scenarios.Eager:
+	case scenario.Eager:
 		if _, given := settings[strategy]; given { // else Kafka's default, which is eager
 			settings[strategy] = assignors + [...]string{
-				scenarios.RangeAssignor: "RangeAssignor", scenarios.StickyAssignor: "StickyAssignor", scenarios.RoundRobinAssignor: "RoundRobinAssignor",
+				scenario.RangeAssignor: "RangeAssignor", scenario.StickyAssignor: "StickyAssignor", scenario.RoundRobinAssignor: "RoundRobinAssignor",
 			}[g.Config.Assignor]
 		}
-	case scenarios.Cooperative:
+	case scenario.Cooperative:
 		settings[strategy] = assignors + "CooperativeStickyAssignor"
-	case scenarios.ConsumerProtocol:
+	case scenario.ConsumerProtocol:
 		settings["group.protocol"] = "consumer"
 	}
-	j.Commits = map[scenarios.CommitMode]string{
-		scenarios.CommitAfterProcessing: "client", scenarios.CommitAfterEachPoll: "after", scenarios.CommitBeforeProcessing: "before",
+	j.Commits = map[scenario.CommitMode]string{
+		scenario.CommitAfterProcessing: "client", scenario.CommitAfterEachPoll: "after", scenario.CommitBeforeProcessing: "before",
 	}[g.Commit]
-	if g.Delivery == scenarios.ExactlyOnce {
+	if g.Delivery == scenario.ExactlyOnce {
 		j.Commits = "transaction"
 	}
-	j.Waits, j.Copies = g.Delivery == scenarios.AtMostOnce, p.javaCopies(g)
-	settings["enable.auto.commit"] = strconv.FormatBool(g.Commit == scenarios.CommitAfterProcessing)
+	j.Waits, j.Copies = g.Delivery == scenario.AtMostOnce, p.javaCopies(g)
+	settings["enable.auto.commit"] = strconv.FormatBool(g.Commit == scenario.CommitAfterProcessing)
 	j.Clients = []map[string]string{settings}
 	j.Begins = time.Now().Add(p.phase()).UnixNano()
 	j.Threads = max(1, g.Processing.Threads)
 	work := newWork(p, g)
 	draws := mostDraws
-	if g.Processing.Distribution == scenarios.FixedTime {
+	if g.Processing.Distribution == scenario.FixedTime {
 		draws = 1
 	}
 	for range draws {
@@ -152,7 +152,7 @@ func (p *Plan) javaMember(j *javaPlan) {
 	}
 }
 
-func (p *Plan) javaCopies(g *scenarios.Group) *javaCopies {
+func (p *Plan) javaCopies(g *scenario.Group) *javaCopies {
 	if g.Writer == nil {
 		return nil
 	}
@@ -160,7 +160,7 @@ func (p *Plan) javaCopies(g *scenarios.Group) *javaCopies {
 		Settings: p.javaSettings(g.Writer.Settings, &g.Writer.Config.Quota, 0), Topic: p.Spec.Topics[g.Writer.Topic].Name,
 		Producer: len(p.Spec.Producers) + p.Index, Instance: p.Member - 1, First: uint64(p.Life) * copyLives,
 	}
-	if g.Delivery == scenarios.ExactlyOnce {
+	if g.Delivery == scenario.ExactlyOnce {
 		c.Every = g.Writer.CommitEvery
 		c.Settings["transactional.id"] += "-" + strconv.Itoa(p.Member)
 	}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // childVariable makes the test binary a client process: see TestMain.
@@ -37,7 +38,7 @@ func TestMain(m *testing.M) {
 }
 
 // parse reads a scenario of a topic, events, another one for copies, and clients as given.
-func parse(t *testing.T, clients string) *scenarios.Spec {
+func parse(t *testing.T, clients string) *scenario.Spec {
 	t.Helper()
 	text := `scenario: load
 duration: 2 s
@@ -72,7 +73,7 @@ func fake(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
 	return c
 }
 
-func newPlan(t *testing.T, spec *scenarios.Spec, c *kfake.Cluster, role string) Plan {
+func newPlan(t *testing.T, spec *scenario.Spec, c *kfake.Cluster, role string) Plan {
 	t.Helper()
 	return Plan{
 		Spec: spec, Role: role, Member: 1, Seeds: c.ListenAddrs(), Zero: time.Now().Add(300 * time.Millisecond), Seed: 7,
@@ -209,7 +210,7 @@ func refuse(c *kfake.Cluster) {
 
 // poll lets a member's application work off that many records at once, and
 // returns when it began and when each record was done.
-func poll(t *testing.T, spec *scenarios.Spec, records int) (*member, []int64) {
+func poll(t *testing.T, spec *scenario.Spec, records int) (*member, []int64) {
 	t.Helper()
 	p := Plan{Spec: spec, Role: journal.RoleConsumer, Member: 1, Journal: filepath.Join(t.TempDir(), "journal")}
 	r := &runner{plan: p}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -54,7 +54,7 @@ func (s *settings) common(p *Plan, who string) {
 
 // ClientID is what a client calls itself. Those that share a quota have the same id, by which brokers know them: nobody logs
 // in here.
-func ClientID(q *scenarios.Quota, own string) string {
+func ClientID(q *scenario.Quota, own string) string {
 	if q.Of != "" {
 		return strings.ReplaceAll(q.Of, " ", "-")
 	}
@@ -81,7 +81,7 @@ func (s *settings) backoff(base, most time.Duration, stream rng.Stream) {
 }
 
 // written finds a Kafka setting as the scenario gives it, or "".
-func written(settings []scenarios.Setting, name string) string {
+func written(settings []scenario.Setting, name string) string {
 	for _, s := range settings {
 		if s.Name == name {
 			return strings.TrimSpace(s.Value)
@@ -91,7 +91,7 @@ func written(settings []scenarios.Setting, name string) string {
 }
 
 // kafkaNames are the settings that the scenario gives, for the journal.
-func (s *settings) kafkaNames(given []scenarios.Setting) {
+func (s *settings) kafkaNames(given []scenario.Setting) {
 	all := map[string]string{}
 	for _, g := range given {
 		all[g.Name] = g.Value

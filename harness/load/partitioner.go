@@ -3,7 +3,7 @@ package load
 import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -15,12 +15,12 @@ const stickyBytes = 64 * unit.KiB
 // partition chooses the partitioner.
 func (in *instance) partition(s *settings, name string) {
 	own := kgo.UniformBytesPartitioner(int(stickyBytes), true, true, nil)
-	if in.spec.Partitioner == scenarios.DefaultPartitioner {
+	if in.spec.Partitioner == scenario.DefaultPartitioner {
 		s.set("RecordPartitioner", "UniformBytesPartitioner(64 KiB, adaptive, keys)", kgo.RecordPartitioner(&probed{own, in.probe}))
 		return
 	}
 	w := newWatch(in.topic(), in.plan.Spec.Topics[in.spec.Topic].Partitions, &in.spec.Config)
-	avoid := &avoiding{watch: w, underReplicated: in.spec.Partitioner == scenarios.AvoidUnderReplicated, batchSize: int64(in.spec.Config.BatchSize), stream: rng.New(in.plan.Seed, name, "client")}
+	avoid := &avoiding{watch: w, underReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSize: int64(in.spec.Config.BatchSize), stream: rng.New(in.plan.Seed, name, "client")}
 	words := "avoid_unavailable"
 	if avoid.underReplicated {
 		words = "avoid_under_replicated"

@@ -20,12 +20,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/service"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Plan is what one client process is to do.
 type Plan struct {
-	Spec    *scenarios.Spec
+	Spec    *scenario.Spec
 	Role    string // one of journal's
 	Index   int    // in Spec.Producers, Groups, Services or Requests
 	Member  int    // of a group, or instance of a service, 1..
@@ -58,14 +58,14 @@ func (p *Plan) check() error {
 }
 
 // Client is whose library the process is on.
-func (p *Plan) Client() scenarios.Client {
+func (p *Plan) Client() scenario.Client {
 	switch p.Role {
 	case journal.RoleConsumer:
 		return p.Spec.Groups[p.Index].Client
 	case journal.RoleProducer:
 		return p.Spec.Producers[p.Index].Client
 	}
-	return scenarios.FranzGo
+	return scenario.FranzGo
 }
 
 // groupID is what a member's group is called on the cluster.
@@ -88,7 +88,7 @@ func (p *Plan) entity(instance int) string {
 	return producerEntity(p.Spec, p.Index, instance)
 }
 
-func producerEntity(spec *scenarios.Spec, producer, instance int) string {
+func producerEntity(spec *scenario.Spec, producer, instance int) string {
 	return "producer/" + spec.Producers[producer].Name + "/" + strconv.Itoa(instance)
 }
 
@@ -104,7 +104,7 @@ func (p *Plan) header(notes map[string]string) journal.Header {
 func (p *Plan) write(path string) error {
 	var plan any = p
 	var err error
-	if p.Client() == scenarios.Java {
+	if p.Client() == scenario.Java {
 		if plan, err = p.java(); err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestPlansSurviveTheirFile writes and reads a plan of every shipped scenario
@@ -24,7 +25,7 @@ func TestPlansSurviveTheirFile(t *testing.T) {
 			t.Fatal(problems)
 		}
 		for i := range spec.Producers {
-			if spec.Producers[i].Client != scenarios.FranzGo {
+			if spec.Producers[i].Client != scenario.FranzGo {
 				continue
 			}
 			files++

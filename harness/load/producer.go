@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const (
@@ -30,7 +30,7 @@ const (
 // scenario gives it.
 type instance struct {
 	*runner
-	spec    *scenarios.Producer
+	spec    *scenario.Producer
 	number  int
 	client  *kgo.Client
 	offers  *source
@@ -149,7 +149,7 @@ func (in *instance) generate(since int64, quit <-chan struct{}) {
 	defer in.commit()
 	for o, more := in.offers.take(); more; o, more = in.offers.take() {
 		due := in.plan.at(o.at)
-		if in.spec.Arrivals == scenarios.AfterAck {
+		if in.spec.Arrivals == scenario.AfterAck {
 			in.open.Wait()
 			if due = max(due, now()); due >= in.plan.at(in.plan.Spec.Duration) {
 				return
@@ -243,7 +243,7 @@ func (in *instance) full(record *kgo.Record) bool {
 	if in.client.BufferedProduceRecords() >= c.BufferRecords {
 		return true
 	}
-	return c.BufferMemory != scenarios.Unbounded &&
+	return c.BufferMemory != scenario.Unbounded &&
 		in.client.BufferedProduceBytes()+int64(len(record.Key)+len(record.Value)) > c.BufferMemory
 }
 
@@ -256,7 +256,7 @@ func (in *instance) settled(id journal.ID, due int64, record *kgo.Record, err er
 	switch {
 	case err != nil:
 		e.Kind, e.Code, e.Offset = journal.Failed, codeOf(err), 0
-	case in.spec.Config.Acks == scenarios.AcksNone:
+	case in.spec.Config.Acks == scenario.AcksNone:
 		e.Offset = -1
 	}
 	in.journal.Append(e)

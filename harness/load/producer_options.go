@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -21,11 +21,11 @@ func (in *instance) settings() (*settings, error) {
 	s.common(&in.plan, ClientID(&in.spec.Config.Quota, name))
 	s.kafkaNames(in.spec.Settings)
 	switch c.Acks {
-	case scenarios.AcksNone:
+	case scenario.AcksNone:
 		s.set("RequiredAcks", 0, kgo.RequiredAcks(kgo.NoAck()))
-	case scenarios.AcksLeader:
+	case scenario.AcksLeader:
 		s.set("RequiredAcks", 1, kgo.RequiredAcks(kgo.LeaderAck()))
-	case scenarios.AcksAll:
+	case scenario.AcksAll:
 		s.set("RequiredAcks", "all", kgo.RequiredAcks(kgo.AllISRAcks()))
 	}
 	if c.Idempotence {
@@ -38,15 +38,15 @@ func (in *instance) settings() (*settings, error) {
 	s.set("ProducerBatchMaxBytes", int64(c.BatchSize), kgo.ProducerBatchMaxBytes(int32(c.BatchSize)))
 	s.set("BrokerMaxWriteBytes", int64(c.MaxRequestSize), kgo.BrokerMaxWriteBytes(int32(c.MaxRequestSize)))
 	s.set("MaxBufferedRecords", c.BufferRecords, kgo.MaxBufferedRecords(int(min(c.BufferRecords, math.MaxInt))))
-	if c.BufferMemory != scenarios.Unbounded {
+	if c.BufferMemory != scenario.Unbounded {
 		s.set("MaxBufferedBytes", c.BufferMemory, kgo.MaxBufferedBytes(int(c.BufferMemory)))
 	}
 	s.set("ProduceRequestTimeout", c.RequestTimeout, kgo.ProduceRequestTimeout(c.RequestTimeout))
 	s.set("RequestTimeoutOverhead", c.RequestOverhead, kgo.RequestTimeoutOverhead(c.RequestOverhead))
-	if c.DeliveryTimeout != scenarios.Forever {
+	if c.DeliveryTimeout != scenario.Forever {
 		s.set("RecordDeliveryTimeout", c.DeliveryTimeout, kgo.RecordDeliveryTimeout(c.DeliveryTimeout))
 	}
-	if c.Retries != scenarios.Unbounded {
+	if c.Retries != scenario.Unbounded {
 		s.set("RecordRetries", c.Retries, kgo.RecordRetries(int(min(c.Retries, math.MaxInt))))
 	}
 	s.set("DialTimeout", c.ConnectTimeout, kgo.DialTimeout(c.ConnectTimeout))
@@ -66,7 +66,7 @@ func (in *instance) settings() (*settings, error) {
 }
 
 // compression is the producer's codec: kgo's own choice is snappy.
-func compression(p *scenarios.Producer) string {
+func compression(p *scenario.Producer) string {
 	if codec := written(p.Settings, "compression.type"); codec != "" {
 		return codec
 	}
@@ -97,7 +97,7 @@ func (s *settings) compress(name string, noise float64) error {
 // noiseFor is the share of a value that must be noise for a producer's batches to compress by the
 // ratio that the models apply. Noise does not compress at all, and each codec leaves a little of
 // the rest of the value and of the headers.
-func noiseFor(p *scenarios.Producer) float64 {
+func noiseFor(p *scenario.Producer) float64 {
 	size := p.Config.CompressionRatio
 	if size == 1 {
 		return 1

@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/service"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -71,7 +71,7 @@ func (r *runner) noteThread(taken bool) {
 type publisher struct {
 	instance
 
-	service *scenarios.Service
+	service *scenario.Service
 	mutex   sync.Mutex // guards what follows, and keeps the records in the order of their sequences
 	next    uint64
 	keys    *workload.Keys   // nil: records have none
@@ -80,7 +80,7 @@ type publisher struct {
 }
 
 // newPublisher begins the journal, and makes the client.
-func (r *runner) newPublisher(s *scenarios.Service) (*publisher, error) {
+func (r *runner) newPublisher(s *scenario.Service) (*publisher, error) {
 	spec := &r.plan.Spec.Producers[*s.Publishes]
 	w := &publisher{service: s, next: r.plan.Published, draws: r.stream("records"), sizes: []workload.Sizes{workload.NewSizes(spec.RecordSize)}}
 	w.runner, w.spec, w.number, w.probe, w.noise = r, spec, r.plan.Member-1, &kgo.Record{}, noiseFor(spec)
@@ -152,7 +152,7 @@ func (r *runner) request(ctx context.Context) error {
 // A caller is all who make one entry's requests.
 type caller struct {
 	*runner
-	spec    *scenarios.Requests
+	spec    *scenario.Requests
 	client  *service.Client
 	waiting atomic.Int64 // for a retry
 }
@@ -185,7 +185,7 @@ func (m *member) callServices(ctx context.Context, records []polled) {
 	if m.services == nil {
 		m.services = service.NewClient(m.plan.Spec.Services, m.plan.Sockets, m.plan.Member)
 	}
-	patience := service.Patience{Timeout: scenarios.Forever, Retries: math.MaxInt, Pause: service.Backoff(ctx, scenarios.CallAgain)}
+	patience := service.Patience{Timeout: scenario.Forever, Retries: math.MaxInt, Pause: service.Backoff(ctx, scenario.CallAgain)}
 	threads := make(chan struct{}, max(1, m.work.law.Threads))
 	var working sync.WaitGroup
 	for _, record := range records {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -33,7 +33,7 @@ type source struct {
 
 // newSource returns the offers of an instance; keys may be shared, and are nil
 // for records without one.
-func newSource(spec *scenarios.Spec, producer, instance int, seed uint64, curve *workload.Curve, keys *workload.Keys) *source {
+func newSource(spec *scenario.Spec, producer, instance int, seed uint64, curve *workload.Curve, keys *workload.Keys) *source {
 	p := &spec.Producers[producer]
 	name := producerEntity(spec, producer, instance)
 	return &source{
@@ -45,7 +45,7 @@ func newSource(spec *scenarios.Spec, producer, instance int, seed uint64, curve 
 }
 
 // sources are those of all instances of a producer.
-func sources(spec *scenarios.Spec, producer int, seed uint64) []*source {
+func sources(spec *scenario.Spec, producer int, seed uint64) []*source {
 	p := &spec.Producers[producer]
 	curve := workload.NewCurve(p.Rate, spec.Duration)
 	var keys *workload.Keys
@@ -78,7 +78,7 @@ func (s *source) take() (offer, bool) {
 // its time 0: for each instance, ascending, and the index is the record's sequence.
 // What a client process has not been there to take is in it too. Where each record waits
 // for the last one's end, or for a call, nobody knows before; the journal tells.
-func Offered(spec *scenarios.Spec, producer int, seed uint64) [][]time.Duration {
+func Offered(spec *scenario.Spec, producer int, seed uint64) [][]time.Duration {
 	all := make([][]time.Duration, 0, spec.Producers[producer].Instances)
 	for _, s := range sources(spec, producer, seed) {
 		var at []time.Duration

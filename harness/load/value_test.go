@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestValuesSayWhoTheyAre(t *testing.T) {
@@ -82,7 +82,7 @@ func TestBatchesCompressAsTheModelsAssume(t *testing.T) {
 			}
 		}
 	}
-	if got := compression(&scenarios.Producer{}); got != "snappy" {
+	if got := compression(&scenario.Producer{}); got != "snappy" {
 		t.Errorf("without a word the codec is %s, want kgo's", got)
 	}
 	if err := new(settings).compress("brotli", 1); err == nil {

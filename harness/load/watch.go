@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const (
@@ -52,9 +52,9 @@ type watchedBroker struct {
 // forget begins anew: nothing is under way.
 func (b *watchedBroker) forget() { b.sent, b.early = b.sent[:0], 0 }
 
-func newWatch(topic string, partitions int, c *scenarios.ProducerConfig) *watch {
+func newWatch(topic string, partitions int, c *scenario.ProducerConfig) *watch {
 	w := &watch{
-		topic: topic, silent: c.Acks == scenarios.AcksNone, idle: overdue + int64(c.Linger),
+		topic: topic, silent: c.Acks == scenario.AcksNone, idle: overdue + int64(c.Linger),
 		partitions: make([]watchedPartition, partitions), brokers: map[int32]*watchedBroker{},
 	}
 	for p := range w.partitions {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -33,14 +33,14 @@ type polled struct {
 
 // work is an application's work on records.
 type work struct {
-	law    scenarios.Processing
+	law    scenario.Processing
 	stream rng.Stream
 	over   time.Duration // how much longer than it should have the last poll's work took
 	ends   []int64       // of the threads
 	sleeper
 }
 
-func newWork(p *Plan, g *scenarios.Group) work {
+func newWork(p *Plan, g *scenario.Group) work {
 	purpose := "processing"
 	if p.Life > 0 {
 		purpose += ", life " + strconv.Itoa(p.Life)
@@ -52,11 +52,11 @@ func newWork(p *Plan, g *scenarios.Group) work {
 func (w *work) draw(slowness float64) time.Duration {
 	d := time.Duration(0)
 	switch w.law.Distribution {
-	case scenarios.FixedTime:
+	case scenario.FixedTime:
 		d = w.law.Time
-	case scenarios.ExponentialTime:
+	case scenario.ExponentialTime:
 		d = w.stream.ExpDuration(w.law.Time)
-	case scenarios.LognormalTime:
+	case scenario.LognormalTime:
 		d = w.lognormal()
 	}
 	return time.Duration(float64(d) * slowness)

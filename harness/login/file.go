@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // A file is a client.properties, and what was found wrong with it.
@@ -18,13 +19,13 @@ type file struct {
 	problems []problem
 }
 
-// parse reads the settings, and refuses those that would change who logs in, or whom he trusts, and that are
+// parseFile reads the settings, and refuses those that would change who logs in, or whom he trusts, and that are
 // not known or not supported.
-func parse(name string, source []byte, open func(string) ([]byte, error)) (*file, error) {
+func parseFile(name string, source []byte, open func(string) ([]byte, error)) (*file, error) {
 	f := &file{name: name, values: map[string]string{}, lines: map[string]int{}, open: open}
-	err := scenarios.EachProperty(source, func(setting, value string, line int) {
+	err := parse.EachProperty(source, func(setting, value string, line int) {
 		f.values[setting], f.lines[setting] = value, line
-		known, near := scenarios.ClientSetting(setting)
+		known, near := kafkaconfig.ClientSetting(setting)
 		switch {
 		case known && !secures(setting) || understood(setting) || javas(setting):
 		case known:

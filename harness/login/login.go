@@ -31,7 +31,7 @@ type Login struct {
 // Read reads what a client.properties called name says. Files that it names are read by open. The error
 // lists all that is wrong, each with its line.
 func Read(name string, source []byte, open func(path string) ([]byte, error)) (Login, error) {
-	f, err := parse(name, source, open)
+	f, err := parseFile(name, source, open)
 	if err != nil {
 		return Login{}, err
 	}

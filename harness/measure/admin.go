@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // adminTimeout is how long one question to the cluster may take, with repeats.
@@ -19,13 +19,13 @@ const adminTimeout = 5 * time.Second
 
 // An admin asks a cluster about itself and creates what a scenario needs.
 type admin struct {
-	spec   *scenarios.Spec
+	spec   *scenario.Spec
 	round  int // which repetition it is for, 1..
 	client *kgo.Client
 	kadm   *kadm.Client
 }
 
-func newAdmin(spec *scenarios.Spec, seeds []string) (*admin, error) {
+func newAdmin(spec *scenario.Spec, seeds []string) (*admin, error) {
 	client, err := kgo.NewClient(
 		kgo.SeedBrokers(seeds...), kgo.ClientID("kafkasim-admin"),
 		kgo.DialTimeout(time.Second), kgo.RequestTimeoutOverhead(2*time.Second), kgo.RetryTimeout(adminTimeout),
@@ -67,7 +67,7 @@ func (a *admin) createTopics(ctx context.Context) error {
 }
 
 // topicRequest is how Kafka is asked for a topic.
-func topicRequest(t *scenarios.Topic) kmsg.CreateTopicsRequestTopic {
+func topicRequest(t *scenario.Topic) kmsg.CreateTopicsRequestTopic {
 	r := kmsg.NewCreateTopicsRequestTopic()
 	r.Topic = t.Name
 	r.NumPartitions, r.ReplicationFactor = int32(t.Partitions), int16(t.ReplicationFactor)
@@ -195,7 +195,7 @@ func (a *admin) serving(ctx context.Context, node int) (bool, error) {
 }
 
 // setTopic gives a topic other settings.
-func (a *admin) setTopic(ctx context.Context, topic int, values []scenarios.ConfigChangeValue) (time.Time, error) {
+func (a *admin) setTopic(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
 	name := a.spec.Topics[topic].Name
 	var changes []kadm.AlterConfig
 	for _, v := range values {

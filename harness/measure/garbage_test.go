@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/harness/ledger"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestProcessorTimeBetweenSamples: samples of two nodes, a second apart.
@@ -34,7 +34,7 @@ func TestProcessorTimeBetweenSamples(t *testing.T) {
 func TestOtherIsWhatBrokersAndClientsDidNotUse(t *testing.T) {
 	t.Parallel()
 	zero := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
-	r := repetition{spec: &scenarios.Spec{Clusters: []scenarios.Cluster{{Brokers: make([]scenarios.Broker, 2)}}}}
+	r := repetition{spec: &scenario.Spec{Clusters: []scenario.Cluster{{Brokers: make([]scenario.Broker, 2)}}}}
 	r.seen.Zero, r.seen.LoadEnd = zero, zero.Add(10*time.Second)
 	for i := -2; i <= 12; i++ {
 		at, passed := zero.Add(time.Duration(i)*time.Second), time.Duration(i+2)*time.Second

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // renewPatience is how long a cluster may take to become as good as new.
@@ -29,7 +29,7 @@ type life struct {
 }
 
 // begin starts a cluster, or takes the one that is given.
-func begin(ctx context.Context, spec *scenarios.Spec, o *Options) (*life, error) {
+func begin(ctx context.Context, spec *scenario.Spec, o *Options) (*life, error) {
 	sweepFolders(o.Log)
 	l := &life{cluster: o.Cluster, stays: o.Cluster != nil}
 	var err error
@@ -52,8 +52,8 @@ func begin(ctx context.Context, spec *scenarios.Spec, o *Options) (*life, error)
 
 // checkTools refuses what cannot be done here, to a network say: better now than in the middle
 // of a repetition.
-func checkTools(spec *scenarios.Spec, c *cluster.Cluster) error {
-	if spec.Uses(scenarios.Java) {
+func checkTools(spec *scenario.Spec, c *cluster.Cluster) error {
+	if spec.Uses(scenario.Java) {
 		if err := c.CheckJava(); err != nil {
 			return err
 		}
@@ -61,9 +61,9 @@ func checkTools(spec *scenarios.Spec, c *cluster.Cluster) error {
 	for i := range spec.Faults {
 		var err error
 		switch spec.Faults[i].Kind { //nolint:exhaustive // the others leave the network alone
-		case scenarios.NetworkPartition, scenarios.NetworkLoss:
+		case scenario.NetworkPartition, scenario.NetworkLoss:
 			err = c.CheckTools()
-		case scenarios.NetworkDelay:
+		case scenario.NetworkDelay:
 			err = c.CheckDelay()
 		default:
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Options are the choices of a measurement that are not part of the scenario.
@@ -34,7 +34,7 @@ type Options struct {
 
 	// Java is a scenario that Healthy runs too, on the same cluster, if this is not nil: its Java
 	// clients tell what a request costs them.
-	Java *scenarios.Spec
+	Java *scenario.Spec
 
 	warmsItself bool // the scenario does, with all the load that it is measured at
 }
@@ -52,7 +52,7 @@ func (r *Refusal) Error() string {
 }
 
 // Check returns a Refusal when a scenario cannot be measured.
-func Check(spec *scenarios.Spec) error {
+func Check(spec *scenario.Spec) error {
 	words := clientsOf(spec)
 	words = append(words, fault.Refused(spec)...)
 	if n := len(spec.Clusters); n != 1 {
@@ -67,7 +67,7 @@ func Check(spec *scenarios.Spec) error {
 		}
 	}
 	words = append(words, unserved(spec)...)
-	for _, p := range spec.UnsupportedBy(scenarios.BatchPlane) { // which has all else that is measured
+	for _, p := range spec.UnsupportedBy(scenario.BatchPlane) { // which has all else that is measured
 		words = append(words, p.Message)
 	}
 	if len(words) > 0 {
@@ -79,13 +79,13 @@ func Check(spec *scenarios.Spec) error {
 // Measure runs every repetition of spec, one after the other in the life of one
 // cluster. When ctx ends early it returns what is done so far, marked partial,
 // together with ctx's error.
-func Measure(ctx context.Context, spec *scenarios.Spec, o Options) (*result.Set, error) {
+func Measure(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error) {
 	return measure(ctx, spec, o, func(context.Context, *life) error { return nil })
 }
 
 // measure is Measure, with something more to do to the cluster when all repetitions
 // are done.
-func measure(ctx context.Context, spec *scenarios.Spec, o Options, then func(context.Context, *life) error) (*result.Set, error) {
+func measure(ctx context.Context, spec *scenario.Spec, o Options, then func(context.Context, *life) error) (*result.Set, error) {
 	if err := Check(spec); err != nil {
 		return nil, err
 	}
@@ -133,7 +133,7 @@ func measure(ctx context.Context, spec *scenarios.Spec, o Options, then func(con
 
 // A measurement is a scenario's repetitions.
 type measurement struct {
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	options *Options
 	life    *life // nil before a cluster is there
 	again   int   // repetitions that may still be repeated

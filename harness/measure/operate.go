@@ -17,7 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -126,7 +126,7 @@ func (a *admin) Elect(ctx context.Context) error {
 }
 
 // founded is a topic that keeps off the brokers which a fault adds: they run from the start, so that Kafka would use them.
-func founded(c *scenarios.Cluster, t scenarios.Topic) *scenarios.Topic {
+func founded(c *scenario.Cluster, t scenario.Topic) *scenario.Topic {
 	if c.Added == 0 || t.Assignment != nil {
 		return &t
 	}

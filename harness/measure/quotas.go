@@ -9,12 +9,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"github.com/kafkasim/kafkasim/harness/load"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // quotasOf are those of a scenario's clients, each once.
-func quotasOf(spec *scenarios.Spec) (all []scenarios.Quota) {
-	add := func(q *scenarios.Quota) {
+func quotasOf(spec *scenario.Spec) (all []scenario.Quota) {
+	add := func(q *scenario.Quota) {
 		if q.Of != "" && !slices.Contains(all, *q) {
 			all = append(all, *q)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/load"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestMain lets the test's own program be a client process.
@@ -79,7 +80,7 @@ faults:
   - {at: 8 s, kind: consumer_crash, target: member 2 of readers}
 `
 
-func parse(t *testing.T, text string) *scenarios.Spec {
+func parse(t *testing.T, text string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("story.yaml", []byte(text), nil)
 	for _, p := range problems {

@@ -12,14 +12,14 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/load"
+	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -50,7 +50,7 @@ const (
 
 // A repetition is one run of a scenario.
 type repetition struct {
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	options *Options
 	index   int
 	began   time.Time
@@ -81,7 +81,7 @@ func (r *repetition) untilLoad() time.Duration {
 		phase := rng.New(r.seed(), "measure", "phase")
 		until = prologue + phase.UniformDuration(0, r.longestPhase())
 	}
-	if r.spec.Uses(scenarios.Java) {
+	if r.spec.Uses(scenario.Java) {
 		until += javaPrologue
 	}
 	return until
@@ -95,7 +95,7 @@ func (r *repetition) longestPhase() time.Duration {
 	between := r.spec.Clusters[0].Config.ReplicaLagTimeMax / 2
 	for i := range r.spec.Faults {
 		switch r.spec.Faults[i].Kind { //nolint:exhaustive // the others end a follower or leave it alone
-		case scenarios.NetworkPartition, scenarios.NetworkLoss, scenarios.NetworkDelay, scenarios.BrokerPause:
+		case scenario.NetworkPartition, scenario.NetworkLoss, scenario.NetworkDelay, scenario.BrokerPause:
 			if r.spec.Faults[i].Duration > between {
 				return between
 			}

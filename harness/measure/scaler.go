@@ -12,8 +12,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -179,7 +179,7 @@ func (a *admin) behind(ctx context.Context, group int) []autoscale.Offsets {
 }
 
 // unscalable says why a group's autoscaler cannot be at work on real processes.
-func unscalable(spec *scenarios.Spec, group int) string {
+func unscalable(spec *scenario.Spec, group int) string {
 	g := &spec.Groups[group]
 	if g.Autoscaler == nil {
 		return ""
@@ -192,8 +192,8 @@ func unscalable(spec *scenarios.Spec, group int) string {
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		member := f.Target.Kind == scenarios.TargetMember && f.Target.Group == group
-		if member || f.Kind == scenarios.SlowDownstream && f.Target.Kind != scenarios.TargetMember {
+		member := f.Target.Kind == scenario.TargetMember && f.Target.Group == group
+		if member || f.Kind == scenario.SlowDownstream && f.Target.Kind != scenario.TargetMember {
 			return fmt.Sprintf("its autoscaler and fault %d (line %d) would both start and stop members; remove one of them", i+1, f.Line)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/service"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mostInstances is how many instances of services are started: each is a process, beside brokers and clients.
@@ -16,7 +16,7 @@ const mostInstances = 64
 const socketFolder = "sockets"
 
 // unserved says what of a scenario's services no process here does.
-func unserved(spec *scenarios.Spec) []string {
+func unserved(spec *scenario.Spec) []string {
 	var words []string
 	instances := 0
 	for i := range spec.Services {
@@ -25,7 +25,7 @@ func unserved(spec *scenarios.Spec) []string {
 		if s.Publishes == nil {
 			continue
 		}
-		if p := &spec.Producers[*s.Publishes]; p.Client != scenarios.FranzGo {
+		if p := &spec.Producers[*s.Publishes]; p.Client != scenario.FranzGo {
 			words = append(words, fmt.Sprintf("service %s publishes, which services do with franz-go here; add producers: [{name: %s, client: franz-go}]", s.Name, s.Name))
 		} else if p.Config.Transactional {
 			words = append(words, fmt.Sprintf("service %s publishes in transactions, which no service does here; leave them out", s.Name))
@@ -35,7 +35,7 @@ func unserved(spec *scenarios.Spec) []string {
 		words = append(words, fmt.Sprintf("its services have %d instances, and at most %d processes are started for them; divide instances and rates alike", instances, mostInstances))
 	}
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; len(g.Processing.Calls) > 0 && g.Client != scenarios.FranzGo {
+		if g := &spec.Groups[i]; len(g.Processing.Calls) > 0 && g.Client != scenario.FranzGo {
 			words = append(words, fmt.Sprintf("group %s calls services, which members on franz-go alone do here; add client: franz-go", g.Name))
 		}
 	}

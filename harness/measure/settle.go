@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/harness/ledger"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // freshness is how old a high watermark may be and still speak for a leader that
@@ -92,11 +92,11 @@ func (p *progress) move(group int, e *journal.Entry, to int64) {
 
 // pastBy is what says that a group is past a record: its processing where it commits before that, its commit where only
 // that counts, and else (0) either.
-func pastBy(g *scenarios.Group) journal.Kind {
+func pastBy(g *scenario.Group) journal.Kind {
 	switch {
-	case g.Commit == scenarios.CommitBeforeProcessing:
+	case g.Commit == scenario.CommitBeforeProcessing:
 		return journal.Processed
-	case g.Delivery == scenarios.ExactlyOnce:
+	case g.Delivery == scenario.ExactlyOnce:
 		return journal.Committed
 	}
 	return 0

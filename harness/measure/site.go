@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/load"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // clientPatience is how long a client process may take to be ready, or to end.
@@ -157,7 +157,7 @@ func (s *site) startClients(ctx context.Context, r *repetition, zero time.Time, 
 			plan.GroupID = s.groupID(name.Index)
 		}
 		c := &client{ctx: ctx, launch: load.Command(r.options.Command), plan: plan, folder: folder}
-		if plan.Client() == scenarios.Java {
+		if plan.Client() == scenario.Java {
 			c.launch, c.plan.Seeds = s.launchJava, s.cluster.Near()
 		}
 		s.clients[name] = c
@@ -190,7 +190,7 @@ type part struct {
 }
 
 // others are those that are no members of groups.
-func others(spec *scenarios.Spec) (all []part) {
+func others(spec *scenario.Spec) (all []part) {
 	for p := range spec.Producers {
 		if spec.PublisherOf(p) < 0 { // else its clients are in the instances of a service
 			all = append(all, part{fault.Client{Producer: true, Index: p}, journal.RoleProducer})
@@ -364,7 +364,7 @@ type trouble struct{ *cluster.Trouble }
 // Since is when it was there everywhere.
 func (t trouble) Since() time.Time { return t.At }
 
-func (s *site) SetTopic(ctx context.Context, topic int, values []scenarios.ConfigChangeValue) (time.Time, error) {
+func (s *site) SetTopic(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
 	return s.setTopic(ctx, topic, values)
 }
 

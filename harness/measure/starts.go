@@ -13,7 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Readings are what a healthy cluster tells of its machine without a model.
@@ -41,7 +41,7 @@ func (r *Readings) add(o *Readings) {
 // long a broker of that cluster takes to start: each in turn is stopped in order and
 // started again, while nobody asks the cluster for anything. All the load that is
 // measured must have been there in the scenario's own warm-up: the cluster has no other.
-func Healthy(ctx context.Context, spec *scenarios.Spec, o Options) (set *result.Set, read Readings, err error) {
+func Healthy(ctx context.Context, spec *scenario.Spec, o Options) (set *result.Set, read Readings, err error) {
 	o.warmsItself = true
 	set, err = measure(ctx, spec, o, func(ctx context.Context, l *life) (err error) {
 		read = l.readings

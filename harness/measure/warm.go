@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -220,17 +220,17 @@ func settledDown(p95 []time.Duration) bool {
 }
 
 // clientsOf refuses clients that the harness has not.
-func clientsOf(spec *scenarios.Spec) []string {
+func clientsOf(spec *scenario.Spec) []string {
 	var words []string
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		if p.Arrivals != scenarios.AfterAck {
+		if p.Arrivals != scenario.AfterAck {
 			continue
 		}
-		if p.Client != scenarios.FranzGo {
+		if p.Client != scenario.FranzGo {
 			words = append(words, fmt.Sprintf("producer %s has arrivals: after_ack, which clients on franz-go alone do here; add client: franz-go", p.Name))
 		}
-		if slices.ContainsFunc(spec.Faults, func(f scenarios.Fault) bool { return f.Kind == scenarios.ProducerCrash && f.Target.Producer == i }) {
+		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash && f.Target.Producer == i }) {
 			words = append(words, fmt.Sprintf("producer %s is killed, and has arrivals: after_ack; what it would have done next is not known here", p.Name))
 		}
 	}
@@ -246,13 +246,13 @@ func clientsOf(spec *scenarios.Spec) []string {
 }
 
 // uncopied says why no member here copies what a group reads as it should.
-func uncopied(spec *scenarios.Spec, g *scenarios.Group) string {
+func uncopied(spec *scenario.Spec, g *scenario.Group) string {
 	switch {
 	case g.Writer == nil:
 		return ""
 	case g.Writer.Client != g.Client:
 		return "reads and writes with the libraries of two languages; give its producer the same client"
-	case slices.ContainsFunc(spec.Groups, func(x scenarios.Group) bool {
+	case slices.ContainsFunc(spec.Groups, func(x scenario.Group) bool {
 		return x.Writer != nil && slices.Contains(g.Topics, x.Writer.Topic)
 	}):
 		return "copies what another group has written; one such step is measured at a time"

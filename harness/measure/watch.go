@@ -10,10 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/cluster"
 	"github.com/kafkasim/kafkasim/harness/fault"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/harness/ledger"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -34,7 +34,7 @@ const (
 // A watcher looks at a running cluster: high watermarks, what the nodes have
 // moved and used, and whether the wall clock runs evenly.
 type watcher struct {
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	cluster *cluster.Cluster
 
 	mutex      sync.Mutex
@@ -47,7 +47,7 @@ type watcher struct {
 }
 
 // watch begins to look until end is called. Zero is the scenario's time 0.
-func watch(ctx context.Context, spec *scenarios.Spec, c *cluster.Cluster, zero time.Time) (*watcher, error) {
+func watch(ctx context.Context, spec *scenario.Spec, c *cluster.Cluster, zero time.Time) (*watcher, error) {
 	ctx, stop := context.WithCancel(ctx)
 	w := &watcher{spec: spec, cluster: c, stop: stop, newest: map[ledger.Partition]ledger.Watermark{}}
 	for i, address := range c.Bootstrap() {
@@ -84,7 +84,7 @@ const (
 )
 
 // latestOffsets asks for one of these of every partition, and numbers the topics by name.
-func latestOffsets(spec *scenarios.Spec, which int32) (*kmsg.ListOffsetsRequest, map[string]uint16) {
+func latestOffsets(spec *scenario.Spec, which int32) (*kmsg.ListOffsetsRequest, map[string]uint16) {
 	request := kmsg.NewPtrListOffsetsRequest()
 	request.ReplicaID = which
 	names := map[string]uint16{}

@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An Origin is the request from outside that a call comes from.
@@ -36,13 +36,13 @@ func host(service, instance int) string { return strconv.Itoa(service) + "-" + s
 
 // A Client calls the services of a run, the instances of each in turn. It is for several goroutines at a time.
 type Client struct {
-	services []scenarios.Service
+	services []scenario.Service
 	http     *http.Client
 	turns    []atomic.Uint64 // by service
 }
 
 // NewClient returns one for the sockets in a folder. Clients with different numbers begin at different instances.
-func NewClient(services []scenarios.Service, folder string, number int) *Client {
+func NewClient(services []scenario.Service, folder string, number int) *Client {
 	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
 		name, _, _ := net.SplitHostPort(address) // a host, and HTTP's port
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(folder, name))
@@ -62,7 +62,7 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 // A Patience is how somebody calls.
 type Patience struct {
-	Timeout time.Duration // of each try; may be scenarios.Forever
+	Timeout time.Duration // of each try; may be scenario.Forever
 	Retries int
 	// Pause waits before another try, and says whether there is to be one.
 	Pause func() bool
@@ -85,7 +85,7 @@ func (c *Client) Call(ctx context.Context, service int, from Origin, p Patience)
 
 // try is one call. It is a POST, as Go's client repeats a GET by itself when an instance dies under it.
 func (c *Client) try(ctx context.Context, service int, from Origin, timeout time.Duration) bool {
-	if timeout != scenarios.Forever {
+	if timeout != scenario.Forever {
 		limited, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		ctx = limited

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -30,7 +30,7 @@ func (t Trouble) And(o Trouble) Trouble {
 
 // An Instance is one of a service. All its fields are set before it serves.
 type Instance struct {
-	Services []scenarios.Service
+	Services []scenario.Service
 	Service  int
 	Number   int // from 0
 	Folder   string
@@ -112,16 +112,16 @@ func (in *Instance) work(ctx context.Context, from Origin) bool {
 }
 
 // draw is how many ns a call's own work takes, and a number from 0 to 1 that decides whether it is among the errors.
-func (in *Instance) draw(law *scenarios.ServiceTime) (takes, chance float64) {
+func (in *Instance) draw(law *scenario.ServiceTime) (takes, chance float64) {
 	in.mutex.Lock()
 	defer in.mutex.Unlock()
 	takes = float64(law.Time)
 	switch law.Distribution {
-	case scenarios.ExponentialTime:
+	case scenario.ExponentialTime:
 		takes = float64(in.Draws.ExpDuration(law.Time))
-	case scenarios.LognormalTime: // the median at z = 0, and p99 at its z
+	case scenario.LognormalTime: // the median at z = 0, and p99 at its z
 		takes *= math.Pow(float64(law.P99)/takes, in.Draws.Norm()/rng.Z99)
-	case scenarios.FixedTime:
+	case scenario.FixedTime:
 	}
 	return takes, in.Draws.Float64()
 }

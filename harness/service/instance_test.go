@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -27,7 +27,7 @@ func newBed(t *testing.T) *bed {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(folder) })
-	all := []scenarios.Service{{Instances: 2, Threads: 1, Publishes: new(0)}}
+	all := []scenario.Service{{Instances: 2, Threads: 1, Publishes: new(0)}}
 	b := &bed{client: NewClient(all, folder, 0), begun: make(chan Origin, 8), release: make(chan struct{})}
 	in := &Instance{
 		Services: all, Folder: folder, Draws: rng.New(1, "test", "times"), Trouble: func() Trouble { return Trouble{} },
@@ -57,7 +57,7 @@ func TestWhoGivesUpStopsNoWork(t *testing.T) {
 	always := func() bool { return true }
 	var first sync.WaitGroup
 	first.Go(func() {
-		if !b.client.Call(t.Context(), 0, Origin{Caller: 3, Since: 7}, Patience{Timeout: scenarios.Forever}) {
+		if !b.client.Call(t.Context(), 0, Origin{Caller: 3, Since: 7}, Patience{Timeout: scenario.Forever}) {
 			t.Error("who waited had no answer")
 		}
 	})
@@ -79,7 +79,7 @@ func TestTimesHaveTheirLaw(t *testing.T) {
 	t.Parallel()
 	const draws = 100_000
 	in := Instance{Draws: rng.New(1, "test", "times")}
-	law := scenarios.ServiceTime{Distribution: scenarios.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
+	law := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
 	median, tail := 0, 0
 	for range draws {
 		takes, _ := in.draw(&law)

@@ -12,6 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 //go:embed features.yaml
@@ -36,7 +37,7 @@ type enum struct {
 // A Catalog holds the features that scenarios are combined from. It is safe for concurrent use.
 type Catalog struct {
 	// Files are the files that generated scenarios refer to.
-	Files []scenarios.File
+	Files []scenario.File
 
 	base        object
 	variables   map[string]map[string][]any // by model or "all", then by name
@@ -71,7 +72,7 @@ func NewCatalog() (*Catalog, error) {
 	}
 	c.vocabulary.add("", &root)
 	for _, name := range slices.Sorted(maps.Keys(file.Files)) {
-		c.Files = append(c.Files, scenarios.File{Name: name, Text: file.Files[name]})
+		c.Files = append(c.Files, scenario.File{Name: name, Text: file.Files[name]})
 	}
 	for _, name := range slices.Sorted(maps.Keys(file.Features)) {
 		c.features = append(c.features, feature{name, file.Features[name]})

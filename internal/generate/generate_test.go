@@ -9,7 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/internal/shrink"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -23,7 +24,7 @@ func newCatalog(t *testing.T) *Catalog {
 }
 
 func targetFor(model string) Target {
-	return Target{model, func(spec *scenarios.Spec) error {
+	return Target{model, func(spec *scenario.Spec) error {
 		_, err := models.ChoosePlane(spec, model)
 		return err
 	}}
@@ -57,7 +58,7 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 	for i, f := range c.features {
 		for seed := range uint64(3) { // no key has more than three names
 			s := c.combine(targetFor("batch"), seed, []int{i})
-			if _, problems := scenarios.ParseFiles(f.name, []byte(s.Text), nil, scenarios.ReadFiles(c.Files)); len(problems) > 0 {
+			if _, problems := parse.Scenario(f.name, []byte(s.Text), parse.Options{ReadFile: parse.ReadFiles(c.Files)}); len(problems) > 0 {
 				t.Errorf("the feature %q is not valid: %s", f.name, problems[0].Message)
 				break
 			}
@@ -88,7 +89,7 @@ func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
 	for i := 0; i < len(c.features); i += effort.Choose(20, 20, 1) {
 		shrink.YAML(c.combine(targetFor("batch"), 0, []int{i}).Text, func(text string) bool { // tries each removal once
 			if err := bug.Catch(func() error {
-				scenarios.ParseFiles("generated.yaml", []byte(text), nil, scenarios.ReadFiles(c.Files))
+				parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
 				return nil
 			}); err != nil {
 				t.Errorf("%s\n%v", text, err)

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -15,7 +16,7 @@ import (
 type Target struct {
 	Model string // "batch", "flow" or "years": selects the sizes and times in features.yaml
 	// Accepts returns why the target rejects a valid scenario, or nil.
-	Accepts func(*scenarios.Spec) error
+	Accepts func(*scenario.Spec) error
 }
 
 // A Scenario is a generated scenario file.
@@ -54,7 +55,7 @@ func (c *Catalog) combine(target Target, seed uint64, features []int) Scenario {
 // Check returns why the parser or the target does not accept a scenario, or nil.
 func (c *Catalog) Check(target Target, text string) (rejection error) {
 	defer func() { _ = recover() }() // a crash is not a rejection: the test that runs the scenario reports it
-	spec, problems := scenarios.ParseFiles("generated.yaml", []byte(text), nil, scenarios.ReadFiles(c.Files))
+	spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
 	if len(problems) > 0 {
 		return errors.New(problems[0].Message)
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -34,7 +34,7 @@ type workDone struct {
 }
 
 // newScaling is a group as it begins.
-func newScaling(spec *scenarios.Group, group int, seed uint64) scaling {
+func newScaling(spec *scenario.Group, group int, seed uint64) scaling {
 	s := scaling{group: group, members: spec.Members, joins: make([]sim.Time, spec.MostMembers()), looked: sim.Time(prologue)}
 	if a := spec.Autoscaler; a != nil {
 		s.scaler = autoscale.Begin(spec.Name, a, seed)
@@ -143,7 +143,7 @@ func (s *scaling) offsets(w *world) {
 }
 
 // decisions are those of all autoscalers.
-func decisions(spec *scenarios.Spec, groups []scaling) []result.Decision {
+func decisions(spec *scenario.Spec, groups []scaling) []result.Decision {
 	records := make([]autoscale.Record, 0, len(groups))
 	for g := range groups {
 		records = append(records, groups[g].record)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -28,7 +29,7 @@ consumers:
 `
 
 // parse is a spec of text, or the end of the test.
-func parse(tb testing.TB, text string) *scenarios.Spec {
+func parse(tb testing.TB, text string) *scenario.Spec {
 	tb.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
 	if len(problems) > 0 {

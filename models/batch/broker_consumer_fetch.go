@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -55,7 +55,7 @@ func (s *servers) onConsume(now sim.Time, id msgID) {
 
 // takeConsumePart checks one partition of a consumer's fetch. to = 1 marks a
 // position that the leader has just resolved.
-func (s *servers) takeConsumePart(p *part, b int, config *scenarios.ConsumerConfig) {
+func (s *servers) takeConsumePart(p *part, b int, config *scenario.ConsumerConfig) {
 	rep := s.ledFor(p, b)
 	if rep == nil {
 		return
@@ -101,7 +101,7 @@ func (s *servers) ledFor(p *part, b int) *replica {
 }
 
 // readable is how many bytes a fetch of one partition could get.
-func (s *servers) readable(p *part, b int, config *scenarios.ConsumerConfig) int64 {
+func (s *servers) readable(p *part, b int, config *scenario.ConsumerConfig) int64 {
 	rep := &s.cluster.replicas[s.cluster.replicaOn(p.partition, b)]
 	end, limit := s.cluster.visible(rep, config), int64(config.PartitionFetchMax)
 	if p.from >= end {
@@ -236,7 +236,7 @@ func (s *servers) answerConsume(now sim.Time, id msgID) {
 // at the byte, so that cut more belong to batches that do not fit (FileRecords.slice): clients drop those, and quotas count them.
 // They also use up the room of later partitions (ReplicaManager.readFromLog). The response is full if a
 // partition with readable records got none.
-func (s *servers) fillConsume(m *message, config *scenarios.ConsumerConfig, limit int64) (total, cut int64, full bool) {
+func (s *servers) fillConsume(m *message, config *scenario.ConsumerConfig, limit int64) (total, cut int64, full bool) {
 	m.entries = m.entries[:0]
 	for k := range m.parts {
 		p := &m.parts[k]

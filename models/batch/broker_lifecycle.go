@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -333,7 +333,7 @@ func (s *servers) brokerServes(now sim.Time, b nodeID) {
 }
 
 // checkpointsEvery is how often a broker writes its high watermarks down.
-func checkpointsEvery(c *scenarios.BrokerConfig) time.Duration {
+func checkpointsEvery(c *scenario.BrokerConfig) time.Duration {
 	return max(c.HWCheckpointInterval, leastCheck)
 }
 

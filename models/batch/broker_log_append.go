@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -80,7 +80,7 @@ func (s *servers) beforeAppend(rep *replica) {
 func (s *servers) flushIfDue(at sim.Time, rep *replica) sim.Time {
 	log := &rep.log
 	every := s.topicConfig[s.plan.partitions[rep.partition].topic].FlushMessages
-	if every == scenarios.Unbounded || log.end-log.flushed < kafka.Offset(every) {
+	if every == scenario.Unbounded || log.end-log.flushed < kafka.Offset(every) {
 		return at
 	}
 	return s.flush(at, rep)

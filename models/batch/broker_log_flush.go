@@ -3,7 +3,7 @@ package batch
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -14,7 +14,7 @@ const firstFlushCheck = 30 * time.Second
 // beginFlushChecks starts the raster of a broker that has been up for long. The only look
 // of one without a raster is behind it.
 func (s *servers) beginFlushChecks(b nodeID, phase float64) {
-	if every := s.plan.cluster.Config.FlushCheckInterval; every != scenarios.Forever {
+	if every := s.plan.cluster.Config.FlushCheckInterval; every != scenario.Forever {
 		s.engine.Schedule(sim.Time(phase*float64(every)), evFlushCheck, b, int64(s.net.processes[b].inc))
 	}
 }
@@ -27,11 +27,11 @@ func (s *servers) onFlushCheck(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.hosts[b] {
 		rep := &s.cluster.replicas[r]
 		after := s.topicConfig[s.plan.partitions[rep.partition].topic].FlushTime
-		if after != scenarios.Forever && rep.log.flushed < rep.log.end && milliseconds(now)-milliseconds(rep.log.flushedAt) >= after.Milliseconds() {
+		if after != scenario.Forever && rep.log.flushed < rep.log.end && milliseconds(now)-milliseconds(rep.log.flushedAt) >= after.Milliseconds() {
 			s.flush(now, rep)
 		}
 	}
-	if every := s.plan.cluster.Config.FlushCheckInterval; every != scenarios.Forever {
+	if every := s.plan.cluster.Config.FlushCheckInterval; every != scenario.Forever {
 		s.engine.Schedule(now.Add(every), evFlushCheck, b, int64(s.net.processes[b].inc))
 	}
 }
@@ -41,11 +41,11 @@ func milliseconds(at sim.Time) int64 { return int64(at) / int64(time.Millisecond
 
 // warnOfFlushTime says that a setting which promises much does nothing.
 func (s *servers) warnOfFlushTime() {
-	if s.plan.cluster.Config.FlushCheckInterval != scenarios.Forever {
+	if s.plan.cluster.Config.FlushCheckInterval != scenario.Forever {
 		return
 	}
 	for i := range s.plan.spec.Topics {
-		if s.plan.spec.Topics[i].Config.FlushTime != scenarios.Forever {
+		if s.plan.spec.Topics[i].Config.FlushTime != scenario.Forever {
 			s.warn("flush.ms and log.flush.interval.ms sync nothing but once, 30 s after a broker's start: how often brokers look is log.flush.scheduler.interval.ms, which is not set")
 			return
 		}

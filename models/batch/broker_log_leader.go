@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -253,7 +253,7 @@ func (s *servers) applyPartition(now sim.Time, b nodeID, p kafka.PartitionID, st
 // effectiveMinISR is the effective min ISR of a partition as a broker knows it
 // (Partition.effectiveMinIsr): the controllers may have changed it already.
 func (s *servers) effectiveMinISR(b nodeID, p kafka.PartitionID) int {
-	return scenarios.EffectiveMinISR(s.cluster.minISR[int(b)*len(s.plan.topics)+s.plan.partitions[p].topic], len(s.cluster.assigned[p])-s.cluster.known(b, p).Absent.Len())
+	return scenario.EffectiveMinISR(s.cluster.minISR[int(b)*len(s.plan.topics)+s.plan.partitions[p].topic], len(s.cluster.assigned[p])-s.cluster.known(b, p).Absent.Len())
 }
 
 // applyMinISR is a broker taking over another min.insync.replicas of a topic. What

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -15,7 +15,7 @@ const leastCheck = 100 * time.Millisecond
 // (log.retention.check.interval.ms), if any topic has a limit.
 func (s *servers) scheduleRetention(now sim.Time, b nodeID) {
 	for t := range s.topicConfig {
-		if c := &s.topicConfig[t]; c.RetentionTime != scenarios.Forever || c.RetentionBytes != scenarios.Unbounded {
+		if c := &s.topicConfig[t]; c.RetentionTime != scenario.Forever || c.RetentionBytes != scenario.Unbounded {
 			at := now
 			if s.engine.Now() == now {
 				at = now.Add(max(s.plan.cluster.Config.RetentionCheckInterval, leastCheck))
@@ -46,10 +46,10 @@ func (s *servers) onRetention(now sim.Time, b nodeID) {
 // been silent for longer than its retention time is left empty
 // (UnifiedLog.deletableSegments, deleteSegments). retention.bytes spares it unless it is
 // 0: what would be left must still be as large.
-func (s *servers) retain(now sim.Time, rep *replica, config *scenarios.TopicConfig) {
+func (s *servers) retain(now sim.Time, rep *replica, config *scenario.TopicConfig) {
 	goes := func(bytes int64, newest sim.Time) bool {
-		old := config.RetentionTime != scenarios.Forever && now.Sub(newest) > config.RetentionTime
-		large := config.RetentionBytes != scenarios.Unbounded && rep.log.bytes-bytes >= config.RetentionBytes
+		old := config.RetentionTime != scenario.Forever && now.Sub(newest) > config.RetentionTime
+		large := config.RetentionBytes != scenario.Unbounded && rep.log.bytes-bytes >= config.RetentionBytes
 		return old || large
 	}
 	// Where the first batch stays its segment does, and need not be measured.
@@ -89,7 +89,7 @@ func (s *servers) raiseStart(rep *replica, start kafka.Offset) {
 // its newest record; no batches if the log is empty or the segment ends above the high
 // watermark. A segment ends when the next batch would exceed segment.bytes, or when its
 // first batch is segment.ms old, and the active one with the log.
-func (s *servers) firstSegment(rep *replica, config *scenarios.TopicConfig) (n int, bytes int64, newest sim.Time) {
+func (s *servers) firstSegment(rep *replica, config *scenario.TopicConfig) (n int, bytes int64, newest sim.Time) {
 	var began sim.Time
 	for i, e := range rep.log.entries {
 		b := &s.cluster.batches[e.batch]
@@ -122,9 +122,9 @@ func (s *servers) madeAt(b *batchState) sim.Time {
 
 // ends says whether a segment of bytes that began at began ends before a batch whose
 // newest record was made at made (LogSegment.shouldRoll).
-func ends(config *scenarios.TopicConfig, bytes int64, began sim.Time, next *batchState, made sim.Time) bool {
+func ends(config *scenario.TopicConfig, bytes int64, began sim.Time, next *batchState, made sim.Time) bool {
 	return bytes+int64(next.bytes) > int64(config.SegmentBytes) ||
-		config.SegmentTime != scenarios.Forever && made.Sub(began) > config.SegmentTime
+		config.SegmentTime != scenario.Forever && made.Sub(began) > config.SegmentTime
 }
 
 // rollIfDue begins another segment where a batch does not go into the active one. The old

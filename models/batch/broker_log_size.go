@@ -2,7 +2,8 @@ package batch
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -22,7 +23,7 @@ func (p *plan) maySplit() bool {
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
 		c := &pr.Config
-		if pr.Client == scenarios.Java && max(c.BatchSize, c.MaxRequestSize) > p.smallestLimit(pr.Topic) {
+		if pr.Client == scenario.Java && max(c.BatchSize, c.MaxRequestSize) > p.smallestLimit(pr.Topic) {
 			return true
 		}
 	}
@@ -34,9 +35,9 @@ func (p *plan) smallestLimit(topic int) unit.Bytes {
 	config := p.spec.Topics[topic].Config
 	least := config.MaxMessageBytes
 	for i := range p.spec.Faults {
-		if f := &p.spec.Faults[i]; f.Kind == scenarios.ConfigChange && f.Topic == topic {
+		if f := &p.spec.Faults[i]; f.Kind == scenario.ConfigChange && f.Topic == topic {
 			for _, c := range f.Change {
-				if scenarios.ApplyTopicSetting(&config, c.Name, c.Value) == nil {
+				if kafkaconfig.ApplyTopicSetting(&config, c.Name, c.Value) == nil {
 					least = min(least, config.MaxMessageBytes)
 				}
 			}

@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -84,7 +84,7 @@ type Recovery struct {
 
 // Time is how long the recovery adds to a start that would otherwise take clean. The threads or the
 // disk limit it, whichever is slower; the disk reads only what the page cache does not hold.
-func (r Recovery) Time(h *scenarios.Hardware, clean time.Duration) time.Duration {
+func (r Recovery) Time(h *scenario.Hardware, clean time.Duration) time.Duration {
 	if r.Logs == 0 {
 		return 0
 	}
@@ -201,8 +201,8 @@ const closeTime = 50 * time.Millisecond
 // log bears, five took 63, 39, 163, 53 and about 175 ms where a clean start took 3 to 5
 // s: median 65 ms, logarithms' deviation 0.7; the steps of the first two were
 // 2+12+17+8+8+15 and 2+8+9+6+3+11 ms. Two took about 10 and 27 ms where a start took 1 s.
-func signalLaw(start time.Duration) scenarios.Latency {
-	return scenarios.Latency{Median: start / 50, P99: 6 * start / 50}
+func signalLaw(start time.Duration) scenario.Latency {
+	return scenario.Latency{Median: start / 50, P99: 6 * start / 50}
 }
 
 // exitLaw is from the closing of the sockets to the end of the process: coordinators,
@@ -210,8 +210,8 @@ func signalLaw(start time.Duration) scenarios.Latency {
 // (BrokerServer.shutdown), as a share of a start for the same reason. Six stops of 4.3.1
 // needed 0.33, 0.38, 0.6, 0.74, 1.5 and 1.6 s until "shut down completed" where a start
 // took 3 to 5 s, and four 0.08, 0.15, 0.23 and 0.29 s where it took 1 s.
-func exitLaw(start time.Duration) scenarios.Latency {
-	return scenarios.Latency{Median: start / 5, P99: 4 * start / 5}
+func exitLaw(start time.Duration) scenario.Latency {
+	return scenario.Latency{Median: start / 5, P99: 4 * start / 5}
 }
 
 // Signal draws how long a stop of broker b takes to reach the controller.

@@ -3,7 +3,7 @@ package batch
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -15,14 +15,14 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 	}
 	m := &s.net.messages[id]
 	b := int(m.to)
-	all := scenarios.Acks(m.acks) == scenarios.AcksAll
+	all := scenario.Acks(m.acks) == scenario.AcksAll
 	ready := now
 	m.open = 0
 	for i := range m.parts {
 		ready = max(ready, s.appendPart(now, b, id, int32(i), all))
 	}
 	m = &s.net.messages[id]
-	if scenarios.Acks(m.acks) == scenarios.AcksNone {
+	if scenario.Acks(m.acks) == scenario.AcksNone {
 		limited := s.cluster.throttleProduce(m, ready)
 		conn, failed, client, inc, throttle := m.conn, s.partFailed(m), m.from, m.fromInc, m.throttle
 		s.net.free(id)

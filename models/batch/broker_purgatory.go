@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -96,7 +96,7 @@ func (s *servers) answer(id msgID, ready sim.Time) {
 // answerProduce sends a request's response at ready.
 func (s *servers) answerProduce(id msgID, ready sim.Time) {
 	m := &s.net.messages[id]
-	if scenarios.Acks(m.acks) == scenarios.AcksAll {
+	if scenario.Acks(m.acks) == scenario.AcksAll {
 		for i := range m.parts {
 			if p := &m.parts[i]; producer.ProduceError(p.code) == producer.ProduceOK {
 				s.cluster.noteConfirmed(p, p.epoch)

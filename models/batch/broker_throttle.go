@@ -3,14 +3,14 @@ package batch
 import (
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka/quota"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // FetcherRate is about how much one fetcher copies between idle brokers. It asks for more when it has the last response: that
 // comes a socket buffer a round trip (windowWait), and passes a thread at each end.
-func FetcherRate(leader, follower *scenarios.Broker) unit.ByteRate {
+func FetcherRate(leader, follower *scenario.Broker) unit.ByteRate {
 	a, b := leader.Hardware, follower.Hardware
 	window := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TimeFor(replicaWindow))
 	return unit.ByteRate(1 / (window.Seconds()/replicaWindow + (a.CPUPerMB+b.CPUPerMB).Seconds()/host.ThreadShare/1e6))

@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -390,7 +390,7 @@ func (s *servers) abortTransaction(now sim.Time, i producerID) {
 // (delivery: exactly_once). -1: nobody's.
 func (s *servers) worker(i producerID) memberID {
 	m := s.plan.producers[i].member
-	if m < 0 || s.plan.spec.Groups[s.plan.members[m].group].Delivery != scenarios.ExactlyOnce {
+	if m < 0 || s.plan.spec.Groups[s.plan.members[m].group].Delivery != scenario.ExactlyOnce {
 		return -1
 	}
 	return m
@@ -425,9 +425,9 @@ func (p *plan) transactionLog() {
 	p.addTopic(topicPlan{
 		name: "__transaction_state", internal: true, count: len(lives), created: len(lives), rf: min(config.TransactionsReplicated, len(p.cluster.Founders())),
 		lives: lives, whole: config.TransactionsPartitions,
-		config: scenarios.TopicConfig{
-			MinInsyncReplicas: config.TransactionsMinISR, RetentionTime: scenarios.Forever, RetentionBytes: scenarios.Unbounded,
-			SegmentBytes: 100 << 20, SegmentTime: scenarios.Forever, FlushMessages: scenarios.Unbounded, FlushTime: scenarios.Forever,
+		config: scenario.TopicConfig{
+			MinInsyncReplicas: config.TransactionsMinISR, RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded,
+			SegmentBytes: 100 << 20, SegmentTime: scenario.Forever, FlushMessages: scenario.Unbounded, FlushTime: scenario.Forever,
 		},
 	})
 }

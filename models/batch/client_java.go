@@ -3,7 +3,7 @@ package batch
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -45,7 +45,7 @@ func (j *javaClient) answered(b nodeID) {
 }
 
 // closed is the end of the connection to broker b, or of the attempt to make one.
-func (j *javaClient) closed(now sim.Time, b nodeID, c *scenarios.ConsumerConfig) {
+func (j *javaClient) closed(now sim.Time, b nodeID, c *scenario.ConsumerConfig) {
 	n := &j.nodes[b]
 	if n.inc == notConnected {
 		return
@@ -56,7 +56,7 @@ func (j *javaClient) closed(now sim.Time, b nodeID, c *scenarios.ConsumerConfig)
 		n.dials++
 	}
 	n.inc, n.heard, n.tried = notConnected, false, now
-	n.retryAt = now.Add(producer.BackOff(&j.draws, scenarios.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.failures))
+	n.retryAt = now.Add(producer.BackOff(&j.draws, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.failures))
 	n.failures++
 }
 
@@ -100,7 +100,7 @@ func (cl *clients) callNode(now sim.Time, m *memberState, b nodeID) line {
 	}
 	if !n.heard && cl.silent(m.node, b) {
 		c := &m.config.Config
-		to.dial = producer.BackOff(&m.java.draws, scenarios.Java, c.ConnectTimeout, c.ConnectTimeoutMax, n.dials)
+		to.dial = producer.BackOff(&m.java.draws, scenario.Java, c.ConnectTimeout, c.ConnectTimeoutMax, n.dials)
 		to.patience = min(to.patience, to.dial)
 	}
 	to.inc = n.inc

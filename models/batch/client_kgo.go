@@ -3,7 +3,7 @@ package batch
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -38,7 +38,7 @@ func (k *kgoClient) forget(brokers int) {
 // kgo is a node's client if that is franz-go's, else nil.
 func (cl *clients) kgo(node nodeID) *kgoClient {
 	switch {
-	case cl.net.library(node) != scenarios.FranzGo:
+	case cl.net.library(node) != scenario.FranzGo:
 		return nil
 	case int(node) >= cl.plan.memberAt:
 		return &cl.cluster.consumers.members[cl.memberOf(node)].kgo

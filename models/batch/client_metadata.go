@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -272,7 +272,7 @@ const kgoMetadataRetries = 3
 // (client.go retryable.Request).
 func (cl *clients) metadataAgain(now sim.Time, node nodeID, k *kgoClient) bool {
 	k.peers[k.asked].inc = notConnected
-	wait := producer.BackOff(&k.draws, scenarios.FranzGo, k.backOff, k.backOffMax, k.tries)
+	wait := producer.BackOff(&k.draws, scenario.FranzGo, k.backOff, k.backOffMax, k.tries)
 	k.tries++
 	if k.tries > kgoMetadataRetries || now.Add(wait).Sub(k.since) > kgoRetryTimeout {
 		return false

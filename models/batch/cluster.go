@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -53,7 +53,7 @@ func (c *cluster) highWatermark(p kafka.PartitionID) (*replica, bool) {
 }
 
 // visible is how far a leader lets a consumer read.
-func (c *cluster) visible(rep *replica, config *scenarios.ConsumerConfig) kafka.Offset {
+func (c *cluster) visible(rep *replica, config *scenario.ConsumerConfig) kafka.Offset {
 	if config.ReadCommitted {
 		return c.transactions.stable(rep.partition, rep.leader.HW)
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -363,7 +363,7 @@ func (c *cluster) resetWatches() {
 	}
 	for i := range c.plan.spec.Producers {
 		pr := &c.plan.spec.Producers[i]
-		if pr.Config.Acks == scenarios.AcksAll {
+		if pr.Config.Acks == scenario.AcksAll {
 			t := &c.plan.topics[pr.Topic]
 			for p := range t.count {
 				c.observed.partitions[int(t.first)+p].all = true

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/quota"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -46,7 +46,7 @@ func (c *cluster) throttleProduce(m *message, ready sim.Time) bool {
 		return false
 	}
 	b, now := int(m.to), c.engine.Now()
-	m.throttle = client.Produced(now, b, m.bytes+produceFrame+producePartFrame*int64(len(m.parts)), c.net.machines.threadTime(b, m.bytes), scenarios.Acks(m.acks) != scenarios.AcksNone)
+	m.throttle = client.Produced(now, b, m.bytes+produceFrame+producePartFrame*int64(len(m.parts)), c.net.machines.threadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
 	c.tellThrottle(now, client.Of(), m.throttle)
 	c.net.connections.all[m.conn].throttled = ready.Add(m.throttle)
 	return true

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -78,7 +78,7 @@ type memberState struct {
 	number  int
 	node    nodeID
 	machine *groups.Member
-	config  *scenarios.Group
+	config  *scenario.Group
 	down    bool
 	stop    stopStage
 	goodbye int64 // sequence of the LeaveGroup under way; 0: none
@@ -319,7 +319,7 @@ func (cl *clients) freeChunk(c chunk) {
 // AbstractFetch.bufferedNodes).
 func (cl *clients) tryConsume(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	java := m.config.Client == scenarios.Java
+	java := m.config.Client == scenario.Java
 	if m.down || m.stop == leaving || (java && m.processing && !m.handing) {
 		return
 	}

@@ -5,12 +5,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // exactlyOnce says whether what a member reads and what it writes are one transaction.
-func (m *memberState) exactlyOnce() bool { return m.config.Delivery == scenarios.ExactlyOnce }
+func (m *memberState) exactlyOnce() bool { return m.config.Delivery == scenario.ExactlyOnce }
 
 // stillOwns says whether nobody has had the partition of a polled record since, not even the member itself.
 func (m *memberState) stillOwns(r *polledRecord) bool {
@@ -157,7 +157,7 @@ func (cl *clients) commitFirst(now sim.Time, i memberID) {
 		return
 	}
 	// Java completes a rebalance in poll() alone, and its commitSync throws meanwhile (ConsumerCoordinator.sendOffsetCommitRequest).
-	if _, err := m.machine.CommitRequest(); err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.config.Client == scenarios.Java {
+	if _, err := m.machine.CommitRequest(); err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.config.Client == scenario.Java {
 		cl.firstCommitEnded(now, i, err)
 		return
 	}

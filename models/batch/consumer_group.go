@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -42,7 +42,7 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 		m.leader[k], m.epoch[k] = -1, replication.NoEpoch
 	}
 	m.commitAt = now.Add(cl.firstCommit(now, m))
-	if m.config.Commit == scenarios.CommitAfterProcessing {
+	if m.config.Commit == scenario.CommitAfterProcessing {
 		cl.engine.Schedule(m.commitAt, evCommitDue, m.node, int64(cl.net.processes[m.node].inc))
 	}
 	if now.Sub(sim.Time(prologue)) >= cl.plan.groups[m.group].migrates {
@@ -66,7 +66,7 @@ func (cl *clients) firstCommit(now sim.Time, m *memberState) time.Duration {
 		return interval
 	}
 	number := m.number
-	if m.config.Client == scenarios.Java && m.config.Protocol != scenarios.ConsumerProtocol {
+	if m.config.Client == scenario.Java && m.config.Protocol != scenario.ConsumerProtocol {
 		number = 0
 	}
 	phase := rng.New(cl.seed, nameOf("member/"+m.config.Name, number), "commit phase")
@@ -80,7 +80,7 @@ func (cl *clients) crashMember(now sim.Time, i memberID) {
 	if m.down {
 		return
 	}
-	if m.processing && (m.config.Writer == nil || m.config.Delivery != scenarios.AtMostOnce) { // else nobody will copy it
+	if m.processing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // else nobody will copy it
 		cl.deliver(now, i)
 	}
 	cl.endMember(now, i)
@@ -176,7 +176,7 @@ func (cl *clients) onCommitDue(now sim.Time, i memberID, inc int64) {
 		return
 	}
 	next := now.Add(m.config.Config.AutoCommitInterval)
-	if m.config.Client == scenarios.Java {
+	if m.config.Client == scenario.Java {
 		if m.polling {
 			cl.autoCommit(now, i)
 		}

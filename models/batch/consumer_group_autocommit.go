@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -52,13 +52,13 @@ func (cl *clients) commitTick(now sim.Time, i memberID) {
 
 // uncommitted appends the positions that the group does not know.
 func (m *memberState) uncommitted(parts []part) []part {
-	if m.writer >= 0 && m.config.Delivery != scenarios.AtMostOnce {
+	if m.writer >= 0 && m.config.Delivery != scenario.AtMostOnce {
 		m.holdBack()
 	}
 	for k := range m.owned {
 		o := &m.owned[k]
 		at := o.done
-		if m.config.Commit == scenarios.CommitBeforeProcessing {
+		if m.config.Commit == scenario.CommitBeforeProcessing {
 			at = o.taken
 		}
 		if o.unwritten >= 0 {

@@ -3,7 +3,7 @@ package batch
 import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -105,7 +105,7 @@ func (cl *clients) commitAnswered(now sim.Time, i memberID, ticket int64, err gr
 	case ticket == m.auto.ticket:
 		cl.autoCommitAnswered(now, i, err)
 	case ticket == m.committing:
-		if m.config.Delivery == scenarios.AtMostOnce {
+		if m.config.Delivery == scenario.AtMostOnce {
 			cl.firstCommitEnded(now, i, err)
 			return
 		}

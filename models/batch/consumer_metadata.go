@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -105,7 +105,7 @@ func (cl *clients) wantMetadata(now sim.Time, i memberID, how refresh) {
 	if m.down {
 		return
 	}
-	if m.config.Client == scenarios.Java {
+	if m.config.Client == scenario.Java {
 		if s.round == 0 && !s.under {
 			cl.planMetadata(i, s.allowed(now, m.config.Config.RetryBackoff))
 		}

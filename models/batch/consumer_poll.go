@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -174,7 +174,7 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 // does not get that far (ConsumerCoordinator.poll), so that the commit stays due.
 func (cl *clients) autoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.config.Commit != scenarios.CommitAfterProcessing || m.config.Client != scenarios.Java || now < m.commitDue() || m.coordinator < 0 {
+	if m.config.Commit != scenario.CommitAfterProcessing || m.config.Client != scenario.Java || now < m.commitDue() || m.coordinator < 0 {
 		return
 	}
 	m.commitAt = now.Add(m.config.Config.AutoCommitInterval)
@@ -226,7 +226,7 @@ func (cl *clients) pollNow(now sim.Time, i memberID) {
 	}
 	cl.tellPoll(now, i)
 	m.polling, m.processing = false, true
-	first := m.config.Delivery == scenarios.AtMostOnce
+	first := m.config.Delivery == scenario.AtMostOnce
 	if m.workFrom = sim.Never; !first {
 		cl.beginWork(now, i)
 	}
@@ -235,7 +235,7 @@ func (cl *clients) pollNow(now sim.Time, i memberID) {
 	})
 	if m = &cl.cluster.consumers.members[i]; first {
 		cl.commitFirst(now, i)
-	} else if m.config.Commit == scenarios.CommitBeforeProcessing {
+	} else if m.config.Commit == scenario.CommitBeforeProcessing {
 		cl.commitPositions(now, i, false)
 	}
 	cl.cluster.consumers.members[i].handing = true
@@ -312,7 +312,7 @@ func (cl *clients) onPollDone(now sim.Time, i memberID, polls int64) {
 			cl.commitWork(now, i)
 			return
 		}
-	} else if m.config.Commit == scenarios.CommitAfterEachPoll {
+	} else if m.config.Commit == scenario.CommitAfterEachPoll {
 		if ticket := cl.commitPositions(now, i, true); ticket != 0 {
 			m.committing = ticket
 			return

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -88,13 +88,13 @@ func (c crew) workOn(records []polledRecord, d *downstream) {
 }
 
 // processingTime draws the work on one record.
-func processingTime(s *rng.Stream, p *scenarios.Processing) time.Duration {
+func processingTime(s *rng.Stream, p *scenario.Processing) time.Duration {
 	switch p.Distribution {
-	case scenarios.ExponentialTime:
+	case scenario.ExponentialTime:
 		return s.ExpDuration(p.Time)
-	case scenarios.LognormalTime:
+	case scenario.LognormalTime:
 		return lognormal(s, p.Time, p.P99)
-	case scenarios.FixedTime:
+	case scenario.FixedTime:
 	}
 	return p.Time
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -23,15 +23,15 @@ const (
 )
 
 // trialOf is a failure of which this becomes.
-func trialOf(then scenarios.OnFailure) trial {
+func trialOf(then scenario.OnFailure) trial {
 	switch then {
-	case scenarios.Skip:
+	case scenario.Skip:
 		return givesUp
-	case scenarios.DeadLetter:
+	case scenario.DeadLetter:
 		return putAside
-	case scenarios.RetryTopic:
+	case scenario.RetryTopic:
 		return handsOn
-	case scenarios.Block:
+	case scenario.Block:
 	}
 	return repeats
 }
@@ -71,7 +71,7 @@ func (cl *clients) origin(r recordID, group int32) recordID {
 
 // fails says whether the processing of a record fails at first. That is a matter of the record: it is the same
 // whoever reads it, and how often.
-func (cl *clients) fails(g *scenarios.Group, r recordID) bool {
+func (cl *clients) fails(g *scenario.Group, r recordID) bool {
 	draw := rng.New(rng.Derive(cl.seed, uint64(cl.cluster.records[cl.origin(r, -1)].at)), "group/"+g.Name, "failures")
 	return draw.Bernoulli(g.Processing.Failing.Share)
 }
@@ -129,7 +129,7 @@ func (cl *clients) callFailed(now sim.Time, i memberID, r *polledRecord) sim.Tim
 		r.trial = how
 		return sim.Never
 	}
-	if m.config.Processing.Failing.Backoff != scenarios.SleepBetweenPolls {
+	if m.config.Processing.Failing.Backoff != scenario.SleepBetweenPolls {
 		return cl.nextTry(now, m, r)
 	}
 	r.trial = repeats

@@ -1,11 +1,11 @@
 package batch
 
 import (
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A backoff is a consumer thread's sleep before it retries a failed record (scenarios.Backoff).
+// A backoff is a consumer thread's sleep before it retries a failed record (scenario.Backoff).
 // The thread does not poll meanwhile, so the sleep counts against max.poll.interval.ms.
 type backoff struct {
 	until  sim.Time
@@ -31,7 +31,7 @@ func (cl *clients) planBackoff(now sim.Time, i memberID) {
 		if r.trial == repeats {
 			m.backoff.until = max(m.backoff.until, cl.nextTry(now, m, r))
 		}
-		if r.trial.waits() && m.config.Processing.Failing.Backoff == scenarios.SleepInProcessing {
+		if r.trial.waits() && m.config.Processing.Failing.Backoff == scenario.SleepInProcessing {
 			m.backoff.rest = append(m.backoff.rest, *r)
 		}
 	}

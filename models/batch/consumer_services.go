@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -84,7 +84,7 @@ func (cl *clients) onAnswered(now sim.Time, i memberID, tag int64) {
 	r := &m.polled[tag&(failedCall-1)]
 	if tag&failedCall != 0 {
 		if again := cl.callFailed(now, i, r); again != sim.Never {
-			cl.services.Ask(max(again, now.Add(scenarios.CallAgain)).Add(m.downstream.takes(r.work)), m.group, int32(i), tag&^failedCall)
+			cl.services.Ask(max(again, now.Add(scenario.CallAgain)).Add(m.downstream.takes(r.work)), m.group, int32(i), tag&^failedCall)
 			return
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -189,4 +189,4 @@ func (cl *clients) onMemberValidate(now sim.Time, i memberID, ticket int64) {
 }
 
 // franzGo says whether a member is a kgo client.
-func (m *memberState) franzGo() bool { return m.config.Client == scenarios.FranzGo }
+func (m *memberState) franzGo() bool { return m.config.Client == scenario.FranzGo }

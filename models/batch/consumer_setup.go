@@ -4,7 +4,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/nodes"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -55,7 +55,7 @@ func (cl *clients) settleGroup(group int) {
 	if gp.grows {
 		machine.OnTopics(cl.existingOf(group))
 	}
-	if spec.Protocol != scenarios.ConsumerProtocol || cl.plan.offsets < 0 {
+	if spec.Protocol != scenario.ConsumerProtocol || cl.plan.offsets < 0 {
 		return
 	}
 	members := make([]*groups.Member, spec.Members)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -36,8 +36,8 @@ func (s *servers) firstVoters() []kafka.BrokerID {
 
 // noteQuorumGone warns of a lost rack that took the majority of the dedicated controllers
 // along: nothing is elected until they are back.
-func (s *servers) noteQuorumGone(f *scenarios.Fault) {
-	if f.Kind != scenarios.RackLoss || s.plan.combined {
+func (s *servers) noteQuorumGone(f *scenario.Fault) {
+	if f.Kind != scenario.RackLoss || s.plan.combined {
 		return
 	}
 	up := 0

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -35,7 +35,7 @@ func idleEvents(seconds float64, least unit.Bytes, wait time.Duration) float64 {
 
 // retries are the events of a client that finds no leader: where it hardly waits they are most of what happens, and
 // after the load it goes on to ask, about once a second.
-func retries(c *scenarios.ProducerConfig, seconds float64, drain time.Duration) float64 {
+func retries(c *scenario.ProducerConfig, seconds float64, drain time.Duration) float64 {
 	if c.RetryBackoff < hasty {
 		return eventsPerFetch * seconds / max(c.RetryBackoff, answeredAtOnce).Seconds()
 	}
@@ -44,7 +44,7 @@ func retries(c *scenarios.ProducerConfig, seconds float64, drain time.Duration) 
 
 // EstimateEvents is about how many events one replication of spec has in this
 // plane, within a factor of two for ordinary scenarios.
-func EstimateEvents(spec *scenarios.Spec) float64 {
+func EstimateEvents(spec *scenario.Spec) float64 {
 	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // something may wait to its end
 	brokers := float64(len(spec.Clusters[0].Brokers))
 	config := &spec.Clusters[0].Config
@@ -83,7 +83,7 @@ func EstimateEvents(spec *scenarios.Spec) float64 {
 }
 
 // eventsOfServices are one for each request, and for each call that it or a record leads to.
-func eventsOfServices(spec *scenarios.Spec) (events float64) {
+func eventsOfServices(spec *scenario.Spec) (events float64) {
 	calls := make([]float64, len(spec.Services)) // that one of a service leads to, with itself; 0: not known yet
 	var count func(service int) float64
 	count = func(service int) float64 {
@@ -113,7 +113,7 @@ func eventsOfServices(spec *scenarios.Spec) (events float64) {
 }
 
 // reached are the topics that a topic's records come to: itself, and those that groups copy it into.
-func reached(spec *scenarios.Spec, topic int) []int {
+func reached(spec *scenario.Spec, topic int) []int {
 	all := []int{topic}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Forward != nil && slices.Contains(g.Topics, topic) {
@@ -125,9 +125,9 @@ func reached(spec *scenarios.Spec, topic int) []int {
 
 // estimateRecords is how many records a producer offers, and about how many of them
 // share a batch.
-func estimateRecords(spec *scenarios.Spec, p *scenarios.Producer) (records, perBatch float64) {
+func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBatch float64) {
 	records = workload.NewCurve(p.Rate, spec.Duration).Integral(sim.Time(spec.Duration))
-	if p.Arrivals == scenarios.AfterAck {
+	if p.Arrivals == scenario.AfterAck {
 		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+answeredAtOnce).Seconds())
 	}
 	rate := records / spec.Duration.Seconds() / float64(p.Instances)
@@ -154,7 +154,7 @@ const (
 
 // EstimateMemory is about how much memory one replication of spec keeps, within a factor
 // of two for ordinary scenarios.
-func EstimateMemory(spec *scenarios.Spec) unit.Bytes {
+func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 	bytes := float64(bytesOfWorld)
 	for i := range spec.Topics {
 		bytes += float64(bytesPerReplica * spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor)

@@ -9,8 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -36,7 +37,7 @@ type activeFault struct {
 
 // slowdown returns the factor of the latest slow_disk or slow_cpu fault that is still active on a
 // broker, or 1 if there is none.
-func (s *faultState) slowdown(spec *scenarios.Spec, kind scenarios.FaultKind, b nodeID) float64 {
+func (s *faultState) slowdown(spec *scenario.Spec, kind scenario.FaultKind, b nodeID) float64 {
 	factor, latest := 1.0, time.Duration(-1)
 	for i := range s.active {
 		if a, f := &s.active[i], &spec.Faults[i]; f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.nodes, b) {
@@ -56,7 +57,7 @@ func (inj *injector) scheduleFaults() {
 // onFault begins a fault: its target is resolved now.
 func (inj *injector) onFault(now sim.Time, i int32) {
 	f := &inj.plan.spec.Faults[i]
-	if f.Kind == scenarios.AddPartitions && inj.cluster.control.active < 0 { // whoever adds them asks until it is done
+	if f.Kind == scenario.AddPartitions && inj.cluster.control.active < 0 { // whoever adds them asks until it is done
 		inj.engine.Schedule(now.Add(time.Second), evFault, sim.Entity(i), 0)
 		return
 	}
@@ -66,14 +67,14 @@ func (inj *injector) onFault(now sim.Time, i int32) {
 	}
 	a := &inj.faults.active[i]
 	a.begun = true
-	if f.Kind == scenarios.NodeLoss {
+	if f.Kind == scenario.NodeLoss {
 		inj.loseNode(now, i, f, a)
 		return
 	}
 	switch f.Kind.Traits().Hits { //nolint:exhaustive // the others have nodes
-	case scenarios.Links:
+	case scenario.Links:
 		inj.beginLinkFault(now, i, f, a)
-	case scenarios.Services:
+	case scenario.Services:
 		inj.clients.changeServices(now, f, true)
 	default:
 		nodes, why := inj.resolve(f, &f.Target)
@@ -82,7 +83,7 @@ func (inj *injector) onFault(now sim.Time, i int32) {
 			return
 		}
 		a.nodes = nodes
-		if f.Kind == scenarios.RollingRestart {
+		if f.Kind == scenario.RollingRestart {
 			inj.tellFault(now, i, nodeID(eventlog.Nobody), true)
 			inj.beginRolling(now, i, f)
 		} else {
@@ -93,62 +94,62 @@ func (inj *injector) onFault(now sim.Time, i int32) {
 			inj.servers.noteQuorumGone(f)
 		}
 	}
-	if f.Duration != scenarios.Forever && f.Kind != scenarios.RollingRestart && f.Kind != scenarios.ConfigChange {
+	if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart && f.Kind != scenario.ConfigChange {
 		inj.engine.Schedule(now.Add(f.Duration), evHeal, sim.Entity(i), 0)
 	}
 }
 
 // skip says that a fault has found nobody whom it can hit. Of those that come at random a run says
 // it once, as they are many and nobody has written them down.
-func (inj *injector) skip(i int32, f *scenarios.Fault, why string) {
+func (inj *injector) skip(i int32, f *scenario.Fault, why string) {
 	if f.Drawn {
-		inj.warn(scenarios.SkippedAtRandom)
+		inj.warn(scenario.SkippedAtRandom)
 		return
 	}
 	inj.warn(fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, why))
 }
 
 // hit does one fault to one node.
-func (inj *injector) hit(now sim.Time, f *scenarios.Fault, n nodeID) {
+func (inj *injector) hit(now sim.Time, f *scenario.Fault, n nodeID) {
 	switch f.Kind { //nolint:exhaustive // the others do not come here
-	case scenarios.BrokerCrash, scenarios.MachineLoss, scenarios.RackLoss:
-		inj.crashServer(now, n, f.Kind != scenarios.BrokerCrash)
-	case scenarios.DiskLoss:
+	case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss:
+		inj.crashServer(now, n, f.Kind != scenario.BrokerCrash)
+	case scenario.DiskLoss:
 		inj.cluster.noteFault(now, n)
 		inj.servers.crashBroker(now, n, false)
 		inj.wipe(n)
-	case scenarios.BrokerStop:
+	case scenario.BrokerStop:
 		inj.cluster.noteFault(now, n)
 		inj.servers.stopBroker(now, n)
-	case scenarios.BrokerPause:
+	case scenario.BrokerPause:
 		inj.cluster.noteFault(now, n)
 		inj.net.freeze(now, n)
 		inj.tellLife(now, n, eventlog.Froze)
 		inj.cluster.noteBroker(now, n)
 		inj.servers.voterDown(now, n, controller.VoterSilent)
-	case scenarios.SlowDisk:
+	case scenario.SlowDisk:
 		inj.net.machines.host.Slow(now, int(n), f.Factor)
-	case scenarios.SlowCPU:
+	case scenario.SlowCPU:
 		inj.net.machines.host.SlowCPU(int(n), f.Factor)
-	case scenarios.ControllerCrash:
+	case scenario.ControllerCrash:
 		inj.crashServer(now, n, false)
-	case scenarios.ConsumerCrash:
+	case scenario.ConsumerCrash:
 		inj.clients.crashMember(now, inj.memberOf(n))
 		inj.moveTask(now, f, n)
-	case scenarios.ConsumerStop:
+	case scenario.ConsumerStop:
 		inj.clients.stopMember(now, inj.memberOf(n))
 		inj.moveTask(now, f, n)
-	case scenarios.GroupSwitch:
+	case scenario.GroupSwitch:
 		inj.clients.stopMember(now, inj.memberOf(n))
-	case scenarios.ConsumerPause:
+	case scenario.ConsumerPause:
 		inj.clients.pauseMember(now, inj.memberOf(n))
-	case scenarios.ProducerCrash:
+	case scenario.ProducerCrash:
 		inj.clients.crashProducer(now, inj.producerOf(n))
-	case scenarios.SlowDownstream:
+	case scenario.SlowDownstream:
 		inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.slow(f.Factor) })
-	case scenarios.ConfigChange:
+	case scenario.ConfigChange:
 		inj.changeConfig(now, f)
-	case scenarios.AddPartitions:
+	case scenario.AddPartitions:
 		inj.addPartitions(now, f.Topic, f.Partitions)
 	default:
 		panic("batch: nobody knows how to do a " + f.Kind.String())
@@ -164,7 +165,7 @@ func (inj *injector) onHeal(now sim.Time, i int32) {
 		inj.healLinks(now, f, a)
 		return
 	}
-	if f.Kind.Traits().Hits == scenarios.Services {
+	if f.Kind.Traits().Hits == scenario.Services {
 		inj.clients.changeServices(now, f, false)
 		return
 	}
@@ -176,31 +177,31 @@ func (inj *injector) onHeal(now sim.Time, i int32) {
 	for _, n := range a.nodes {
 		inj.tellFault(now, i, n, false)
 		switch f.Kind {
-		case scenarios.BrokerCrash, scenarios.MachineLoss, scenarios.RackLoss, scenarios.DiskLoss, scenarios.BrokerStop, scenarios.ControllerCrash:
+		case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.BrokerStop, scenario.ControllerCrash:
 			inj.restartServer(now, n)
-		case scenarios.BrokerPause:
+		case scenario.BrokerPause:
 			inj.resumeBroker(now, n)
-		case scenarios.SlowDisk:
+		case scenario.SlowDisk:
 			inj.net.machines.host.Slow(now, int(n), inj.faults.slowdown(inj.plan.spec, f.Kind, n))
-		case scenarios.SlowCPU:
+		case scenario.SlowCPU:
 			inj.net.machines.host.SlowCPU(int(n), inj.faults.slowdown(inj.plan.spec, f.Kind, n))
-		case scenarios.ConsumerCrash, scenarios.ConsumerStop:
+		case scenario.ConsumerCrash, scenario.ConsumerStop:
 			if i := inj.memberOf(n); !inj.groupOf(i).MovesTasks() {
 				inj.clients.restartMember(now, i)
 			}
-		case scenarios.NodeLoss:
+		case scenario.NodeLoss:
 			inj.replaceMember(now, inj.memberOf(n))
-		case scenarios.GroupSwitch:
+		case scenario.GroupSwitch:
 			inj.clients.restartMember(now, inj.memberOf(n))
-		case scenarios.ConsumerPause:
+		case scenario.ConsumerPause:
 			inj.clients.resumeMember(now, inj.memberOf(n))
-		case scenarios.ProducerCrash:
+		case scenario.ProducerCrash:
 			inj.clients.restartProducer(now, inj.producerOf(n))
-		case scenarios.SlowDownstream:
+		case scenario.SlowDownstream:
 			inj.clients.changeDownstream(now, inj.memberOf(n), func(d *downstream) { d.heal(f.Factor) })
-		case scenarios.ConfigChange, scenarios.AddPartitions, scenarios.RollingRestart, scenarios.NetworkPartition, scenarios.NetworkDelay, scenarios.NetworkLoss, scenarios.Evacuation,
-			scenarios.ServiceSlow, scenarios.ServiceCrash, scenarios.ServiceErrors,
-			scenarios.Reassign, scenarios.AddBrokers, scenarios.RemoveBroker, scenarios.ReplaceBroker:
+		case scenario.ConfigChange, scenario.AddPartitions, scenario.RollingRestart, scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss, scenario.Evacuation,
+			scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors,
+			scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker, scenario.ReplaceBroker:
 		}
 	}
 }
@@ -292,10 +293,10 @@ func (inj *injector) restartServer(now sim.Time, n nodeID) {
 // changeConfig gives a topic other settings: what the controllers use at once, and
 // min.insync.replicas of each broker with its metadata. Without an active controller
 // nothing is committed: whoever changes a setting asks until there is one.
-func (inj *injector) changeConfig(now sim.Time, f *scenarios.Fault) {
+func (inj *injector) changeConfig(now sim.Time, f *scenario.Fault) {
 	config := &inj.topicConfig[f.Topic]
 	for _, c := range f.Change {
-		if err := scenarios.ApplyTopicSetting(config, c.Name, c.Value); err != nil {
+		if err := kafkaconfig.ApplyTopicSetting(config, c.Name, c.Value); err != nil {
 			inj.warn(fmt.Sprintf("config_change at %s: %v", f.At, err))
 			return
 		}
@@ -328,7 +329,7 @@ func (inj *injector) wipe(b nodeID) {
 }
 
 // healLinks ends a link fault.
-func (inj *injector) healLinks(now sim.Time, f *scenarios.Fault, a *activeFault) {
+func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *activeFault) {
 	for _, l := range a.links {
 		inj.net.links[l].change(f, -1)
 	}

@@ -6,24 +6,24 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestEachKindOfFaultDoesSomething: a run in which it happens differs from the same run without it, in more than
 // what could be lost. A broker stops in both, which is when controllers and min.insync.replicas matter.
 func TestEachKindOfFaultDoesSomething(t *testing.T) {
 	t.Parallel()
-	targets := map[scenarios.Victim]string{
-		scenarios.Brokers: "target: broker 1", scenarios.Controllers: "target: active controller",
-		scenarios.Clients: "target: member 1 of readers", scenarios.Links: "between: [[broker 1], [broker 2, broker 3]]",
-		scenarios.Topics: "topic: events", scenarios.Services: "target: store",
+	targets := map[scenario.Victim]string{
+		scenario.Brokers: "target: broker 1", scenario.Controllers: "target: active controller",
+		scenario.Clients: "target: member 1 of readers", scenario.Links: "between: [[broker 1], [broker 2, broker 3]]",
+		scenario.Topics: "topic: events", scenario.Services: "target: store",
 	}
-	others := map[scenarios.FaultKind]string{
-		scenarios.NetworkDelay: "delay: 50 ms", scenarios.NetworkLoss: "loss: 50 %", scenarios.SlowDisk: "factor: 1000", scenarios.SlowCPU: "factor: 10",
-		scenarios.SlowDownstream: "factor: 100", scenarios.RackLoss: "target: rack a", scenarios.ProducerCrash: "target: producer web",
-		scenarios.RollingRestart: "target: each", scenarios.ConfigChange: "config: {min.insync.replicas: 3}", scenarios.AddPartitions: "partitions: 5",
-		scenarios.ServiceSlow: "factor: 100", scenarios.ServiceErrors: "share: 50 %", scenarios.NodeLoss: "target: node of readers",
-		scenarios.ReplaceBroker: "throttle: 1 MB/s", scenarios.GroupSwitch: "target: members of readers",
+	others := map[scenario.FaultKind]string{
+		scenario.NetworkDelay: "delay: 50 ms", scenario.NetworkLoss: "loss: 50 %", scenario.SlowDisk: "factor: 1000", scenario.SlowCPU: "factor: 10",
+		scenario.SlowDownstream: "factor: 100", scenario.RackLoss: "target: rack a", scenario.ProducerCrash: "target: producer web",
+		scenario.RollingRestart: "target: each", scenario.ConfigChange: "config: {min.insync.replicas: 3}", scenario.AddPartitions: "partitions: 5",
+		scenario.ServiceSlow: "factor: 100", scenario.ServiceErrors: "share: 50 %", scenario.NodeLoss: "target: node of readers",
+		scenario.ReplaceBroker: "throttle: 1 MB/s", scenario.GroupSwitch: "target: members of readers",
 	}
 	seen := func(t *testing.T, faults string) []result.Observation {
 		t.Helper()
@@ -42,9 +42,9 @@ func TestEachKindOfFaultDoesSomething(t *testing.T) {
 		return all
 	}
 	without := seen(t, "")
-	for _, kind := range scenarios.Kinds() {
+	for _, kind := range scenario.Kinds() {
 		hits := kind.Traits().Hits
-		if hits == scenarios.Loads || kind.Moves() && !kind.Traits().Stops { // only days have the first; fault_reassign_test.go has the others, on more brokers
+		if hits == scenario.Loads || kind.Moves() && !kind.Traits().Stops { // only days have the first; fault_reassign_test.go has the others, on more brokers
 			continue
 		}
 		t.Run(kind.String(), func(t *testing.T) {
@@ -56,7 +56,7 @@ func TestEachKindOfFaultDoesSomething(t *testing.T) {
 			if more := others[kind]; more != "" {
 				text += ", " + more
 			}
-			if hits != scenarios.Topics && kind != scenarios.RollingRestart {
+			if hits != scenario.Topics && kind != scenario.RollingRestart {
 				text += ", duration: 4 s"
 			}
 			if reflect.DeepEqual(seen(t, text+"}\n"), without) {

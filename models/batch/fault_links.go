@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/nodes"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -16,7 +16,7 @@ type linkSide struct {
 
 // beginLinkFault blocks or degrades the links between the two sides of a fault. A link belongs to
 // a node and not to its process, so the fault also applies to a client that starts later.
-func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenarios.Fault, a *activeFault) {
+func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
 	sides, why := inj.sides(now, f)
 	if why != "" {
 		inj.skip(i, f, why)
@@ -60,14 +60,14 @@ func (inj *injector) linksBetween(sides [2]linkSide) (links []int) {
 
 // sides resolves the two sides of a network fault, or returns why a target names no node. A fault
 // with a single target has all other nodes on its second side.
-func (inj *injector) sides(now sim.Time, f *scenarios.Fault) (sides [2]linkSide, why string) {
+func (inj *injector) sides(now sim.Time, f *scenario.Fault) (sides [2]linkSide, why string) {
 	if len(f.Between[0]) > 0 {
 		if sides[0], why = inj.side(now, f, f.Between[0]); why == "" {
 			sides[1], why = inj.side(now, f, f.Between[1])
 		}
 		return sides, why
 	}
-	sides[0], why = inj.side(now, f, []scenarios.Target{f.Target})
+	sides[0], why = inj.side(now, f, []scenario.Target{f.Target})
 	sides[1].allClients = !sides[0].allClients && !f.Target.NamesClients()
 	for n := range nodeID(inj.plan.nodes) {
 		if _, named := slices.BinarySearch(sides[0].nodes, n); !named {
@@ -78,13 +78,13 @@ func (inj *injector) sides(now sim.Time, f *scenarios.Fault) (sides [2]linkSide,
 }
 
 // side resolves the targets on one side of a network fault.
-func (inj *injector) side(now sim.Time, f *scenarios.Fault, targets []scenarios.Target) (side linkSide, why string) {
+func (inj *injector) side(now sim.Time, f *scenario.Fault, targets []scenario.Target) (side linkSide, why string) {
 	for k := range targets {
 		named, why := inj.endpoints(now, f, &targets[k])
 		if why != "" {
 			return side, why
 		}
-		side.allClients = side.allClients || targets[k].Kind == scenarios.TargetClients
+		side.allClients = side.allClients || targets[k].Kind == scenario.TargetClients
 		side.nodes = append(side.nodes, named...)
 		for _, n := range named {
 			// A member that forwards or retries records has a producer in the same process.
@@ -99,18 +99,18 @@ func (inj *injector) side(now sim.Time, f *scenarios.Fault, targets []scenarios.
 }
 
 // endpoints returns the nodes that one target of a network fault names, or why there are none.
-func (inj *injector) endpoints(now sim.Time, f *scenarios.Fault, t *scenarios.Target) (named []nodeID, why string) {
+func (inj *injector) endpoints(now sim.Time, f *scenario.Fault, t *scenario.Target) (named []nodeID, why string) {
 	switch t.Kind { //nolint:exhaustive // the other targets mean the same for every kind of fault
-	case scenarios.TargetClients:
+	case scenario.TargetClients:
 		for n := inj.plan.servers; n < inj.plan.nodes; n++ {
 			named = append(named, nodeID(n))
 		}
-	case scenarios.TargetService:
+	case scenario.TargetService:
 		// A service connects to Kafka through the producer that it publishes with, if it has one.
 		if producer := inj.plan.spec.Services[t.Service].Publishes; producer != nil {
-			named = inj.named(f, &scenarios.Target{Kind: scenarios.TargetProducer, Producer: *producer, Node: t.Node})
+			named = inj.named(f, &scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
 		}
-	case scenarios.TargetNode:
+	case scenario.TargetNode:
 		for _, m := range inj.cluster.consumers.nodes.Colocated(now, t.Group) {
 			for number := range inj.plan.spec.Groups[m.Group].ConsumersOf(m.Number) {
 				named = append(named, inj.nodeOfMember(m.Group, number))

@@ -2,12 +2,12 @@ package batch
 
 import (
 	"github.com/kafkasim/kafkasim/models/nodes"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // loseNode kills the members of a node. The fault ends when they ask for room elsewhere.
-func (inj *injector) loseNode(now sim.Time, i int32, f *scenarios.Fault, a *activeFault) {
+func (inj *injector) loseNode(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
 	lost, again := inj.cluster.consumers.nodes.Lose(now, f)
 	if len(lost) == 0 {
 		inj.skip(i, f, nodes.Nowhere)

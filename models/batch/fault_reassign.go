@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -31,9 +31,9 @@ type move struct {
 const moveLook = 50 * time.Millisecond
 
 // beginMove begins a fault that moves data.
-func (inj *injector) beginMove(now sim.Time, i int32, f *scenarios.Fault) {
+func (inj *injector) beginMove(now sim.Time, i int32, f *scenario.Fault) {
 	m := move{fault: i, throttle: f.Move.Throttle, broker: -1}
-	if f.Kind == scenarios.ReplaceBroker {
+	if f.Kind == scenario.ReplaceBroker {
 		nodes, why := inj.resolve(f, &f.Target)
 		if why != "" {
 			inj.skip(i, f, why)
@@ -41,7 +41,7 @@ func (inj *injector) beginMove(now sim.Time, i int32, f *scenarios.Fault) {
 		}
 		m.broker, m.away = nodes[0], f.Move.Away
 	} else {
-		planned := inj.plan.moves[slices.IndexFunc(inj.plan.moves, func(r scenarios.Reassignment[kafka.BrokerID]) bool { return r.Fault == int(i) })]
+		planned := inj.plan.moves[slices.IndexFunc(inj.plan.moves, func(r scenario.Reassignment[kafka.BrokerID]) bool { return r.Fault == int(i) })]
 		m.from, m.to = planned.From, planned.To
 	}
 	inj.tellFault(now, i, max(m.broker, nodeID(eventlog.Nobody)), true)
@@ -89,7 +89,7 @@ func (inj *injector) endMove(now sim.Time, m *move) {
 		return
 	}
 	inj.tellFault(now, m.fault, max(m.broker, nodeID(eventlog.Nobody)), false)
-	if f := &inj.plan.spec.Faults[m.fault]; f.Kind == scenarios.RemoveBroker {
+	if f := &inj.plan.spec.Faults[m.fault]; f.Kind == scenario.RemoveBroker {
 		b := nodeID(f.Target.Node - 1)
 		inj.faults.removed = append(inj.faults.removed, b)
 		inj.servers.stopBroker(now, b)
@@ -160,7 +160,7 @@ func (inj *injector) throttle() {
 	}
 	for i := range inj.faults.moves {
 		m := &inj.faults.moves[i]
-		if !m.begun || m.throttle == scenarios.Unthrottled {
+		if !m.begun || m.throttle == scenario.Unthrottled {
 			continue
 		}
 		if inj.servers.throttles == nil {

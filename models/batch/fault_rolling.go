@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -26,12 +26,12 @@ func (inj *injector) noteUnfinished() {
 	for i := range inj.faults.rolling {
 		f := &inj.plan.spec.Faults[i]
 		a, s := &inj.faults.active[i], &inj.faults.rolling[i]
-		if f.Kind == scenarios.RollingRestart && a.begun && !s.finished {
+		if f.Kind == scenario.RollingRestart && a.begun && !s.finished {
 			done, what := s.next, "broker"
 			if s.current >= 0 {
 				done -= max(1, len(s.pod))
 			}
-			if f.Target.Kind == scenarios.TargetMember {
+			if f.Target.Kind == scenario.TargetMember {
 				what = "member"
 			}
 			inj.warn(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, result.Counted(len(a.nodes), what)))
@@ -40,7 +40,7 @@ func (inj *injector) noteUnfinished() {
 }
 
 // beginRolling begins a rolling restart, or leaves it to the operator.
-func (inj *injector) beginRolling(now sim.Time, i int32, f *scenarios.Fault) {
+func (inj *injector) beginRolling(now sim.Time, i int32, f *scenario.Fault) {
 	if inj.plan.spec.Operated(f) {
 		inj.askOperator(f, inj.faults.active[i].nodes)
 		inj.faults.rolling[i].finished = true
@@ -61,7 +61,7 @@ func (inj *injector) onRolling(now sim.Time, i int32) {
 		return
 	}
 	var wait time.Duration
-	if f.Target.Kind == scenarios.TargetMember {
+	if f.Target.Kind == scenario.TargetMember {
 		wait = inj.rollMember(now, f, a, s, look)
 	} else {
 		wait = inj.rollBroker(now, f, a, s, look)
@@ -70,7 +70,7 @@ func (inj *injector) onRolling(now sim.Time, i int32) {
 }
 
 // rollBroker takes the next step with brokers, and returns when to look again.
-func (inj *injector) rollBroker(now sim.Time, f *scenarios.Fault, a *activeFault, s *rollingState, look time.Duration) time.Duration {
+func (inj *injector) rollBroker(now sim.Time, f *scenario.Fault, a *activeFault, s *rollingState, look time.Duration) time.Duration {
 	switch {
 	case s.current < 0 && slices.Contains(inj.faults.removed, a.nodes[s.next]):
 		s.next++
@@ -96,7 +96,7 @@ func (inj *injector) rollBroker(now sim.Time, f *scenarios.Fault, a *activeFault
 
 // rollMember takes the next step with the pods of a group, and returns when to look again. A pod that the
 // autoscaler removes meanwhile is not waited for.
-func (inj *injector) rollMember(now sim.Time, f *scenarios.Fault, a *activeFault, s *rollingState, look time.Duration) time.Duration {
+func (inj *injector) rollMember(now sim.Time, f *scenario.Fault, a *activeFault, s *rollingState, look time.Duration) time.Duration {
 	if s.current < 0 {
 		s.current, s.pod = a.nodes[s.next], inj.firstPod(a.nodes[s.next:])
 		s.next += len(s.pod)
@@ -141,12 +141,12 @@ func (inj *injector) firstPod(members []nodeID) []nodeID {
 }
 
 // groupOf is the group of a member, as the scenario has it.
-func (inj *injector) groupOf(i memberID) *scenarios.Group {
+func (inj *injector) groupOf(i memberID) *scenario.Group {
 	return &inj.plan.spec.Groups[inj.cluster.consumers.members[i].group]
 }
 
 // moveTask lets a task of Kafka Connect that has lost its worker start again when its group does that.
-func (inj *injector) moveTask(now sim.Time, f *scenarios.Fault, n nodeID) {
+func (inj *injector) moveTask(now sim.Time, f *scenario.Fault, n nodeID) {
 	i := inj.memberOf(n)
 	if g := inj.groupOf(i); g.MovesTasks() {
 		back := &inj.faults.tasks[inj.cluster.consumers.members[i].group]

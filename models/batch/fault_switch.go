@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // switchGroup gives a group whose members have all closed the offsets that it finds in the other cluster; false: some still run.
-func (inj *injector) switchGroup(now sim.Time, f *scenarios.Fault, members []nodeID) bool {
+func (inj *injector) switchGroup(now sim.Time, f *scenario.Fault, members []nodeID) bool {
 	if slices.ContainsFunc(members, func(n nodeID) bool { return !inj.cluster.consumers.members[inj.memberOf(n)].down }) {
 		return false
 	}
@@ -21,11 +21,11 @@ func (inj *injector) switchGroup(now sim.Time, f *scenarios.Fault, members []nod
 	for flat, read := range inj.plan.groups[group].partitions {
 		log, at := inj.latestLog(read.partition), translated[flat]
 		switch f.Switch.Offsets {
-		case scenarios.Latest:
+		case scenario.Latest:
 			at = log.hw
-		case scenarios.Earliest:
+		case scenario.Earliest:
 			at = log.log.start
-		case scenarios.Translated:
+		case scenario.Translated:
 		}
 		inj.cluster.consumers.groups[group].committed[flat] = at
 	}

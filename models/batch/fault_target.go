@@ -4,45 +4,45 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // resolve finds the nodes that a fault's target names now, or says why there is none.
-func (inj *injector) resolve(f *scenarios.Fault, t *scenarios.Target) (nodes []nodeID, why string) {
+func (inj *injector) resolve(f *scenario.Fault, t *scenario.Target) (nodes []nodeID, why string) {
 	kind := f.Kind
 	switch t.Kind {
-	case scenarios.TargetBroker:
+	case scenario.TargetBroker:
 		nodes = []nodeID{nodeID(t.Node - 1)}
-	case scenarios.TargetController:
+	case scenario.TargetController:
 		nodes = []nodeID{inj.controllerNode(t.Node)}
-	case scenarios.TargetActiveController:
+	case scenario.TargetActiveController:
 		if inj.cluster.control.active < 0 {
 			return nil, "no controller is active"
 		}
 		nodes = []nodeID{inj.cluster.control.active}
-	case scenarios.TargetLeaderOf, scenarios.TargetFollowerOf:
+	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		return inj.resolveReplica(t, kind)
-	case scenarios.TargetMember:
+	case scenario.TargetMember:
 		nodes = inj.membersNamed(t)
-	case scenarios.TargetProducer, scenarios.TargetRack:
+	case scenario.TargetProducer, scenario.TargetRack:
 		if nodes = inj.named(f, t); len(nodes) == 0 {
 			return nil, "no broker stands there"
 		}
-	case scenarios.TargetRandomBroker:
+	case scenario.TargetRandomBroker:
 		up := inj.liveBrokers()
 		if len(up) == 0 {
 			return nil, "no broker is up"
 		}
 		nodes = []nodeID{up[inj.faultStream.IntN(len(up))]}
-	case scenarios.TargetEach, scenarios.TargetCluster:
+	case scenario.TargetEach, scenario.TargetCluster:
 		for b := range inj.net.brokers {
 			nodes = append(nodes, nodeID(b))
 		}
-	case scenarios.TargetClients, scenarios.NoTarget, scenarios.TargetService, scenarios.TargetNode:
+	case scenario.TargetClients, scenario.NoTarget, scenario.TargetService, scenario.TargetNode:
 		switch kind { //nolint:exhaustive // other faults do not happen to clients at large
-		case scenarios.ConfigChange, scenarios.AddPartitions:
+		case scenario.ConfigChange, scenario.AddPartitions:
 			return []nodeID{0}, "" // its topic says what it hits
-		case scenarios.SlowDownstream:
+		case scenario.SlowDownstream:
 			for i := range inj.plan.members {
 				nodes = append(nodes, nodeID(inj.plan.memberAt+i))
 			}
@@ -50,14 +50,14 @@ func (inj *injector) resolve(f *scenarios.Fault, t *scenarios.Target) (nodes []n
 			return nil, "it names no node"
 		}
 	}
-	if kind == scenarios.RollingRestart && t.Kind == scenarios.TargetMember {
-		kind = scenarios.ConsumerStop // of those that are there, one after the other
+	if kind == scenario.RollingRestart && t.Kind == scenario.TargetMember {
+		kind = scenario.ConsumerStop // of those that are there, one after the other
 	}
 	return inj.standing(nodes, kind)
 }
 
 // membersNamed is one member of a group, or all of them.
-func (inj *injector) membersNamed(t *scenarios.Target) (nodes []nodeID) {
+func (inj *injector) membersNamed(t *scenario.Target) (nodes []nodeID) {
 	g := &inj.plan.groups[t.Group]
 	for i := range g.count {
 		if t.Node == 0 || t.Node == i+1 {
@@ -69,8 +69,8 @@ func (inj *injector) membersNamed(t *scenarios.Target) (nodes []nodeID) {
 
 // named are the instances of a producer, or the brokers of a rack and the controllers that
 // the fault takes along.
-func (inj *injector) named(f *scenarios.Fault, t *scenarios.Target) (nodes []nodeID) {
-	if t.Kind == scenarios.TargetProducer {
+func (inj *injector) named(f *scenario.Fault, t *scenario.Target) (nodes []nodeID) {
+	if t.Kind == scenario.TargetProducer {
 		for i := range inj.plan.producers {
 			if p := &inj.plan.producers[i]; p.producer == t.Producer && (t.Node == 0 || t.Node == p.instance+1) {
 				nodes = append(nodes, nodeID(inj.plan.producerAt+i))
@@ -91,11 +91,11 @@ func (inj *injector) named(f *scenarios.Fault, t *scenarios.Target) (nodes []nod
 
 // resolveReplica finds the broker that leads a partition, or the first one that
 // follows.
-func (inj *injector) resolveReplica(t *scenarios.Target, kind scenarios.FaultKind) ([]nodeID, string) {
+func (inj *injector) resolveReplica(t *scenario.Target, kind scenario.FaultKind) ([]nodeID, string) {
 	p := inj.plan.topics[t.Topic].first + kafka.PartitionID(t.Partition)
 	s := &inj.cluster.control.image[p]
 	name := fmt.Sprintf("%s-%d", inj.plan.topics[t.Topic].name, t.Partition)
-	if t.Kind == scenarios.TargetLeaderOf {
+	if t.Kind == scenario.TargetLeaderOf {
 		if s.Leader == kafka.NoReplica {
 			return nil, name + " has no leader"
 		}
@@ -110,8 +110,8 @@ func (inj *injector) resolveReplica(t *scenarios.Target, kind scenarios.FaultKin
 }
 
 // standing keeps of nodes those to which a fault can happen.
-func (inj *injector) standing(nodes []nodeID, kind scenarios.FaultKind) ([]nodeID, string) {
-	if !kind.Traits().Stops || kind == scenarios.RollingRestart || kind == scenarios.ReplaceBroker {
+func (inj *injector) standing(nodes []nodeID, kind scenario.FaultKind) ([]nodeID, string) {
+	if !kind.Traits().Stops || kind == scenario.RollingRestart || kind == scenario.ReplaceBroker {
 		return nodes, ""
 	}
 	var up []nodeID

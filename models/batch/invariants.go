@@ -3,7 +3,7 @@ package batch
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // checks is what the invariants remember between two looks.
@@ -101,7 +101,7 @@ func (w *world) checkMembers(p kafka.PartitionID) {
 // electsFenced says whether this version may elect a fenced last-known leader: 4.0
 // did so (KAFKA-19522).
 func (w *world) electsFenced() bool {
-	return w.plan.cluster.Version == scenarios.V40 && w.plan.cluster.ELR
+	return w.plan.cluster.Version == scenario.V40 && w.plan.cluster.ELR
 }
 
 // checkMark asserts that the HW of a leader does not fall within its epoch, in one

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // originals are the records that groups have copied.
@@ -117,11 +117,11 @@ func (w *world) passages(copiers []uint32) []passage {
 			p.end, p.lost = end, lost
 		case eventlog.LostExpired:
 			// Only an exactly-once group reads the input of an aborted transaction again.
-			if all[id].end == end || from.timedOut && w.plan.spec.Groups[from.group].Delivery != scenarios.ExactlyOnce {
+			if all[id].end == end || from.timedOut && w.plan.spec.Groups[from.group].Delivery != scenario.ExactlyOnce {
 				p.end, p.lost = end, lost
 			}
 		case eventlog.LostClientCrash:
-			if w.plan.spec.Groups[from.group].Delivery == scenarios.AtMostOnce { // nobody reads it again
+			if w.plan.spec.Groups[from.group].Delivery == scenario.AtMostOnce { // nobody reads it again
 				p.end, p.lost = eventlog.LostSkipped, 0
 			}
 		}

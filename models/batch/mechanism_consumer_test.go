@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -75,7 +75,7 @@ func TestCoordinatorDiesUnderConsumerProtocol(t *testing.T) {
 			o := s.watch(i, func(w *world, e *sim.Event) {
 				if coordinator := w.cluster.consumers.groups[0].coordinator; !dead && e.At > at(5*time.Second) && coordinator >= 0 {
 					dead = true
-					w.injector.hit(e.At, &scenarios.Fault{Kind: scenarios.BrokerCrash}, coordinator)
+					w.injector.hit(e.At, &scenario.Fault{Kind: scenario.BrokerCrash}, coordinator)
 				}
 			})
 			if n := o.value("rebalances"); n != 0 {

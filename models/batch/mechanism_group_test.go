@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -166,7 +166,7 @@ func TestGenerationGivenOutTwice(t *testing.T) {
 			case first < 0 && state == groups.GroupCompletingRebalance && g.machine.Generation() == 2:
 				first, given = g.coordinator, e.At
 			case first >= 0 && g.coordinator == first && !w.net.processes[first].paused && e.At > given.Add(100*time.Millisecond):
-				w.injector.hit(e.At, &scenarios.Fault{Kind: scenarios.BrokerPause}, first)
+				w.injector.hit(e.At, &scenario.Fault{Kind: scenario.BrokerPause}, first)
 			case state == groups.GroupStable && two.down && first >= 0 && g.coordinator != first:
 				w.injector.resumeBroker(e.At, first)
 				w.clients.startMember(e.At, 1)
@@ -193,7 +193,7 @@ func TestGenerationGivenOutTwice(t *testing.T) {
 // hold within 2 %, and 50 ms of sampling for the times; λ is even.
 func TestFluidLag(t *testing.T) {
 	const high, low, burst = 400.0, 50.0, 20.0
-	cost := host.CostOf(scenarios.FranzGo)
+	cost := host.CostOf(scenario.FranzGo)
 	service := 5*time.Millisecond + cost.Consume + cost.Fetch/10
 	mu := 1 / service.Seconds()
 	s := act{

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -60,7 +60,7 @@ func (x *stageMeter) note(m *message) {
 	for k := range m.parts {
 		p := &m.parts[k]
 		switch {
-		case m.kind == msgProduceReply && scenarios.Acks(m.acks) == scenarios.AcksLeader && producer.ProduceError(p.code) == producer.ProduceOK:
+		case m.kind == msgProduceReply && scenario.Acks(m.acks) == scenario.AcksLeader && producer.ProduceError(p.code) == producer.ProduceOK:
 			x.acked[p.batch] = min(x.acked[p.batch], m.sentAt)
 		case m.kind == msgFetchReply && p.code == fetchOK && w.cluster.leadsNext(p.partition, m.to):
 			for _, e := range m.entries[p.low:p.high] {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -118,12 +118,12 @@ func newPartitionMeter(p *plan) *partitionMeter {
 
 // FaultInstants are those at which faults begin or end, ascending, each once. How long a
 // rolling restart takes is not known before.
-func FaultInstants(faults []scenarios.Fault) []time.Duration {
+func FaultInstants(faults []scenario.Fault) []time.Duration {
 	instants := make([]time.Duration, 0, 2*len(faults))
 	for i := range faults {
 		f := &faults[i]
 		instants = append(instants, f.At)
-		if f.Duration != scenarios.Forever && f.Kind != scenarios.RollingRestart {
+		if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart {
 			instants = append(instants, f.At+f.Duration)
 		}
 	}
@@ -274,7 +274,7 @@ func (w *world) partitionStates() []PartitionState {
 // rollingOver says whether no rolling restart is under way or to come.
 func (w *world) rollingOver() bool {
 	for i := range w.injector.faults.rolling {
-		if w.plan.spec.Faults[i].Kind == scenarios.RollingRestart && !w.injector.faults.rolling[i].finished {
+		if w.plan.spec.Faults[i].Kind == scenario.RollingRestart && !w.injector.faults.rolling[i].finished {
 			return false
 		}
 	}
@@ -285,12 +285,12 @@ func (w *world) rollingOver() bool {
 func (w *world) stayAway() []bool {
 	away := make([]bool, w.plan.brokers)
 	for i := range w.injector.faults.active {
-		if w.plan.spec.Faults[i].Duration != scenarios.Forever {
+		if w.plan.spec.Faults[i].Duration != scenario.Forever {
 			continue
 		}
 		for _, n := range w.injector.faults.active[i].nodes {
 			if int(n) < w.plan.brokers {
-				away[n] = !w.cluster.answers(n) || w.plan.spec.Faults[i].Kind == scenarios.BrokerStop // it answers while it shuts down
+				away[n] = !w.cluster.answers(n) || w.plan.spec.Faults[i].Kind == scenario.BrokerStop // it answers while it shuts down
 			}
 		}
 	}
@@ -335,7 +335,7 @@ func (m *partitionMeter) views(w *world) []PartitionView {
 			view.Stall = Gap{From: sinceStart(v.stallFrom), To: sinceStart(v.stallFrom.Add(v.stall))}
 		}
 		if v.Unavailable && m.waiting[p] != sim.Never {
-			view.Stall = Gap{From: sinceStart(m.waiting[p]), To: scenarios.Forever}
+			view.Stall = Gap{From: sinceStart(m.waiting[p]), To: scenario.Forever}
 		}
 		for _, states := range m.held {
 			view.Held = append(view.Held, states[p])

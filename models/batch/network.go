@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -54,7 +54,7 @@ const (
 // A latencyTable is a lognormal delay as equally likely values, in ns.
 type latencyTable [latencySteps]int32
 
-func newLatencyTable(law scenarios.Latency, share float64) *latencyTable {
+func newLatencyTable(law scenario.Latency, share float64) *latencyTable {
 	sigma := 0.0
 	if law.P99 > law.Median {
 		sigma = math.Log(float64(law.P99)/float64(law.Median)) / rng.Z99
@@ -142,14 +142,14 @@ func (n *network) client(node nodeID) bool { return int(node) >= n.plan.servers 
 // clientCost is the processor time that a request to broker b and its answer take a client.
 func (n *network) clientCost(b, client nodeID) time.Duration {
 	h := n.machines.host.Hardware(int(b))
-	if h.JavaClientCPU > 0 && n.library(client) == scenarios.Java {
+	if h.JavaClientCPU > 0 && n.library(client) == scenario.Java {
 		return h.JavaClientCPU
 	}
 	return h.ClientCPU
 }
 
 // library is whose client a client node is.
-func (n *network) library(node nodeID) scenarios.Client {
+func (n *network) library(node nodeID) scenario.Client {
 	if int(node) >= n.plan.memberAt {
 		return n.plan.spec.Groups[n.plan.members[n.memberOf(node)].group].Client
 	}
@@ -214,7 +214,7 @@ func (n *network) window(m *message) int64 {
 	if m.kind != msgConsumeReply {
 		return math.MaxInt64
 	}
-	if n.library(m.to) == scenarios.FranzGo {
+	if n.library(m.to) == scenario.FranzGo {
 		return brokerWindow
 	}
 	return consumerWindow
@@ -286,7 +286,7 @@ func (n *network) synTimer(node nodeID, attempt time.Duration) tcpTimer {
 func (n *network) reconnects(stream int32, node nodeID, from, heal sim.Time, turn time.Duration) sim.Time {
 	timer := n.synTimer(node, 0)
 	for attempt := int32(0); ; attempt++ {
-		over := producer.BackOff(&n.netStreams[stream], scenarios.Java, connectSetup, connectSetupMax, attempt)
+		over := producer.BackOff(&n.netStreams[stream], scenario.Java, connectSetup, connectSetupMax, attempt)
 		if turn > 0 {
 			over = (over + turn/2 + turn - 1).Truncate(turn) - turn/2
 		}

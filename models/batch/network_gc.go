@@ -3,7 +3,7 @@ package batch
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -21,7 +21,7 @@ type heap struct {
 }
 
 // newHeap is somewhere between two collections.
-func newHeap(h *scenarios.Hardware, draws rng.Stream) heap {
+func newHeap(h *scenario.Hardware, draws rng.Stream) heap {
 	p := heap{draws: draws}
 	if h.GCEvery.Median > 0 {
 		p.left = p.draws.UniformDuration(0, p.draws.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99))

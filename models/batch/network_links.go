@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // noNode stands in for the sender of a request that does not cross the network.
@@ -26,16 +26,16 @@ type linkFault struct {
 }
 
 // cuts reports whether a network fault blocks all traffic.
-func cuts(f *scenarios.Fault) bool {
-	return f.Kind == scenarios.NetworkPartition || (f.Kind == scenarios.NetworkLoss && f.Loss >= 1)
+func cuts(f *scenario.Fault) bool {
+	return f.Kind == scenario.NetworkPartition || (f.Kind == scenario.NetworkLoss && f.Loss >= 1)
 }
 
 // change adds a fault to the link (sign 1) or removes it (sign -1).
-func (l *linkFault) change(f *scenarios.Fault, sign int) {
+func (l *linkFault) change(f *scenario.Fault, sign int) {
 	switch {
 	case cuts(f):
 		l.cuts += int32(sign)
-	case f.Kind == scenarios.NetworkDelay:
+	case f.Kind == scenario.NetworkDelay:
 		l.delay += time.Duration(sign) * f.Delay
 		l.jitter += time.Duration(sign) * f.Jitter
 	default:

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -210,10 +210,10 @@ func resourceOf() []int {
 func (m *machines) lossPosition(b int, now sim.Time) int64 { return int64(m.host.Lose(now, b)) }
 
 // checkMachines refuses machines whose processors are all in use before there is any load.
-func checkMachines(spec *scenarios.Spec, brokers []scenarios.Broker) error {
+func checkMachines(spec *scenario.Spec, brokers []scenario.Broker) error {
 	for b := range brokers {
 		h := brokers[b].Hardware
-		_, sharers, _ := scenarios.Alike(brokers, b)
+		_, sharers, _ := scenario.Alike(brokers, b)
 		if taken := h.CPUTaken(sharers); taken >= float64(h.Cores) {
 			return fmt.Errorf("scenario %s: %.3g processors are always in use under broker %d (cpu_idle of every broker there, and cpu_other), and its machine has %d (cores); "+
 				"give it more, or fewer brokers", spec.Name, taken, brokers[b].ID, h.Cores)
@@ -223,7 +223,7 @@ func checkMachines(spec *scenarios.Spec, brokers []scenarios.Broker) error {
 }
 
 // newMachines builds the hosts of one replication.
-func newMachines(brokers []scenarios.Broker, config *scenarios.BrokerConfig, nodes int, seed uint64) machines {
+func newMachines(brokers []scenario.Broker, config *scenario.BrokerConfig, nodes int, seed uint64) machines {
 	m := machines{host: host.NewMachines(brokers), rereads: make([]rereads, len(brokers))}
 	m.host.SetThreads(config.NetworkThreads, config.IOThreads)
 	for b := range brokers {

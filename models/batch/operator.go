@@ -5,8 +5,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -27,7 +27,7 @@ func (inj *injector) operatorLog() []operator.Entry {
 }
 
 // askOperator hands it a rolling restart.
-func (inj *injector) askOperator(f *scenarios.Fault, brokers []nodeID) {
+func (inj *injector) askOperator(f *scenario.Fault, brokers []nodeID) {
 	roll := operator.Roll{ID: len(inj.faults.work.Restarts), Away: f.Duration, Pause: f.Pause}
 	for _, b := range brokers {
 		roll.Brokers = append(roll.Brokers, int(b)+1)

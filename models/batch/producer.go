@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -83,7 +83,7 @@ func (cl *clients) nextRecord(i producerID) {
 
 // waitsForAnswers says whether an instance sends its next record when the last one has ended, and not before.
 func (cl *clients) waitsForAnswers(i producerID) bool {
-	return cl.plan.spec.Producers[cl.plan.producers[i].producer].Arrivals == scenarios.AfterAck
+	return cl.plan.spec.Producers[cl.plan.producers[i].producer].Arrivals == scenario.AfterAck
 }
 
 // answered lets an application go on that waits for the end of each record.
@@ -164,7 +164,7 @@ func (cl *clients) wakeProducer(now sim.Time, i producerID, at sim.Time) {
 		return
 	}
 	due := p.wakeAt
-	if due > now && cl.plan.spec.Producers[cl.plan.producers[i].producer].Client == scenarios.FranzGo {
+	if due > now && cl.plan.spec.Producers[cl.plan.producers[i].producer].Client == scenario.FranzGo {
 		due = due.Add(p.timers.UniformDuration(0, goTimer))
 		if due >= p.wakeEvents[far] {
 			return
@@ -410,7 +410,7 @@ func (cl *clients) onClientReset(now sim.Time, node, broker nodeID, inc incarnat
 // without the broker has come (pkg/kgo/broker.go, sink.go handleReqClientErr).
 func (cl *clients) deaf(i producerID, broker nodeID) bool {
 	p := &cl.cluster.producer[i]
-	return cl.plan.spec.Producers[cl.plan.producers[i].producer].Client == scenarios.FranzGo && p.config.Acks != scenarios.AcksNone &&
+	return cl.plan.spec.Producers[cl.plan.producers[i].producer].Client == scenario.FranzGo && p.config.Acks != scenario.AcksNone &&
 		!p.machine.Waits(kafka.BrokerID(broker+1))
 }
 
@@ -475,7 +475,7 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 // what is never read is how much later a group looks than the producers. In other
 // scenarios metadata is as old as the client, as it is in measured runs.
 func (cl *clients) metadataAge(name string, grows bool, most time.Duration) time.Duration {
-	if !grows || most == scenarios.Forever || most <= 0 {
+	if !grows || most == scenario.Forever || most <= 0 {
 		return 0
 	}
 	stream := rng.New(cl.seed, name, "metadata age")

@@ -2,12 +2,12 @@ package batch
 
 import (
 	"github.com/kafkasim/kafkasim/models/services"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // changeServices begins or ends what a fault does to the instances that it names. One that dies takes its producer along.
-func (cl *clients) changeServices(now sim.Time, f *scenarios.Fault, begins bool) {
+func (cl *clients) changeServices(now sim.Time, f *scenario.Fault, begins bool) {
 	t := services.TroubleOf(f)
 	spec := &cl.plan.spec.Services[f.Target.Service]
 	for n := range spec.Instances {

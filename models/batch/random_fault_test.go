@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // unlucky is a small cluster in which everything fails every few minutes.
@@ -52,7 +52,7 @@ func TestEverythingFailsAllTheTime(t *testing.T) {
 	for _, r := range []result.Replication{first, second} {
 		for _, text := range r.Warnings {
 			t.Log(text)
-			if text == scenarios.SkippedAtRandom {
+			if text == scenario.SkippedAtRandom {
 				skips++
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -76,13 +76,13 @@ func (r *recorder) begin(w *world) {
 	told := *p.spec
 	told.Topics, told.Groups = p.given.Topics, p.given.Groups // retry topics are as internal ones
 	// A retry topic has the settings of the first topic of its group, and explanations name that topic.
-	source := make([]*scenarios.Topic, len(p.topics))
+	source := make([]*scenario.Topic, len(p.topics))
 	told.Producers = slices.Clone(told.Producers)
 	for i := range p.spec.Groups {
 		if g := &p.spec.Groups[i]; g.Writer == nil && writerOf(g) != nil {
 			retry := p.copiesTo(int32(i))
 			source[retry] = &told.Topics[g.Topics[0]]
-			told.Producers[slices.IndexFunc(p.spec.Producers, func(x scenarios.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
+			told.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
 		}
 	}
 	r.Spec, r.Replication = &told, w.number

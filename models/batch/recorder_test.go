@@ -8,11 +8,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // followed runs a replication with and without a recorder and returns both results
 // and the story.
-func followed(t *testing.T, spec *scenarios.Spec, number int) (plain, told result.Replication, s *eventlog.Story) {
+func followed(t *testing.T, spec *scenario.Spec, number int) (plain, told result.Replication, s *eventlog.Story) {
 	t.Helper()
 	plane, err := New(spec)
 	if err != nil {
@@ -34,7 +35,7 @@ func followed(t *testing.T, spec *scenarios.Spec, number int) (plain, told resul
 // and the same result as one that is not, in scenarios with every kind of client and
 // fault; and what was written down agrees with the ledger.
 func TestARecorderChangesNothing(t *testing.T) {
-	var specs []*scenarios.Spec
+	var specs []*scenario.Spec
 	names := []string{"unclean-election-elr-off", "leader-crash-acks-1", "leader-pause-15s", "consumer-crash-eager"}
 	for _, name := range names[:effort.Choose(1, 3, len(names))] {
 		e, found := scenarios.ByName(name)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
@@ -15,7 +15,7 @@ type Plane struct{ shared *shared }
 
 // New prepares a scenario. It returns an error, in words for the user, if the
 // scenario needs what the batch plane does not have.
-func New(spec *scenarios.Spec) (*Plane, error) {
+func New(spec *scenario.Spec) (*Plane, error) {
 	s, err := newShared(spec)
 	if err != nil {
 		return nil, err

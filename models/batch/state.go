@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -254,7 +254,7 @@ type producerState struct {
 	keyStream  rng.Stream
 	timers     rng.Stream // how late the client's timers are
 	spread     int        // partitions that it knows of and spreads keys over
-	config     *scenarios.ProducerConfig
+	config     *scenario.ProducerConfig
 	global     []batchID // by the machine's batch id
 	wakeAt     sim.Time
 	wakeEvents [2]sim.Time   // when the earliest near and far event for it comes; Never: none

@@ -18,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -179,7 +180,7 @@ func runSwarm(text string, twice bool) (err error) {
 	if len(problems) > 0 {
 		return fmt.Errorf("the scenario is invalid: %v", problems)
 	}
-	if len(spec.UnsupportedBy(scenarios.BatchPlane)) > 0 {
+	if len(spec.UnsupportedBy(scenario.BatchPlane)) > 0 {
 		return fmt.Errorf("the scenario is not supported: %v", spec.Unsupported)
 	}
 	plane, err := New(spec)
@@ -207,7 +208,7 @@ func runSwarm(text string, twice bool) (err error) {
 	return nil
 }
 
-func swarmRun(r *Runner, spec *scenarios.Spec) (result.Replication, error) {
+func swarmRun(r *Runner, spec *scenario.Spec) (result.Replication, error) {
 	whole := prologue + spec.Duration + spec.Drain
 	ctx := &patience{context.Background(), 10 + int(whole.Seconds()*mostEvents)/checkEvery}
 	out, err := r.Run(ctx, 0)
@@ -219,7 +220,7 @@ func swarmRun(r *Runner, spec *scenarios.Spec) (result.Replication, error) {
 
 // beyondBounds says where a run cost more than its scenario can. What its own faults can have cost
 // (loss.bound.acked) lies in between.
-func beyondBounds(spec *scenarios.Spec, run result.Replication) error {
+func beyondBounds(spec *scenario.Spec, run result.Replication) error {
 	for _, b := range guarantee.Bounds(spec) {
 		for i := range run.Observations {
 			o := &run.Observations[i]
@@ -237,12 +238,12 @@ func beyondBounds(spec *scenarios.Spec, run result.Replication) error {
 // window, given its mean. loss.bound.acked counts the records that arrived, and the scenario's bound is their mean.
 // Records with keys arrive one by one. Without keys, a producer sends a series of records to the same partition:
 // batch.size in Java, and 64 KiB in franz-go.
-func arrivalDeviation(spec *scenarios.Spec, mean float64) float64 {
+func arrivalDeviation(spec *scenario.Spec, mean float64) float64 {
 	series := 1.0
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; p.Keys.Count == 0 {
 			size := 64 * unit.KiB
-			if p.Client == scenarios.Java {
+			if p.Client == scenario.Java {
 				size = p.Config.BatchSize
 			}
 			series = max(series, float64(size)/float64(p.RecordSize.Mean))

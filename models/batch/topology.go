@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -18,10 +18,10 @@ import (
 // producer instances, then group members. In combined mode the controllers are
 // the brokers themselves.
 type plan struct {
-	given       *scenarios.Spec // as its author has it
-	spec        *scenarios.Spec // withWriters
-	own         int             // producers of the scenario; those of groups follow
-	cluster     *scenarios.Cluster
+	given       *scenario.Spec // as its author has it
+	spec        *scenario.Spec // withWriters
+	own         int            // producers of the scenario; those of groups follow
+	cluster     *scenario.Cluster
 	brokers     int
 	servers     int   // brokers and dedicated controllers
 	voters      []int // node of each controller
@@ -38,10 +38,10 @@ type plan struct {
 	nodes       int
 	readings    int // pairs of a group and a topic that it reads
 	brokerRacks []string
-	splits      bool                                     // maySplit, or records are copied: their sizes are kept
-	looks       int64                                    // ticks from one look at all invariants to the next
-	disks       bool                                     // some have a size
-	moves       []scenarios.Reassignment[kafka.BrokerID] // of one run
+	splits      bool                                    // maySplit, or records are copied: their sizes are kept
+	looks       int64                                   // ticks from one look at all invariants to the next
+	disks       bool                                    // some have a size
+	moves       []scenario.Reassignment[kafka.BrokerID] // of one run
 }
 
 // A topicPlan is a topic and where its partitions stand.
@@ -52,7 +52,7 @@ type topicPlan struct {
 	count     int // with those that a fault adds
 	created   int // there from the start
 	rf        int
-	config    scenarios.TopicConfig
+	config    scenario.TopicConfig
 	groupBits uint32 // groups that read it: bit of groupPlan.bit
 	readers   []topicReader
 	writers   int // producer instances
@@ -121,7 +121,7 @@ type partitionOf struct {
 const maxGroupsPerTopic = 32
 
 // newPlan numbers the cast of spec.
-func newPlan(spec *scenarios.Spec) (*plan, error) {
+func newPlan(spec *scenario.Spec) (*plan, error) {
 	c := &spec.Clusters[0]
 	p := &plan{given: spec, spec: withWriters(spec), own: len(spec.Producers), cluster: c, brokers: len(c.Brokers), offsets: -1}
 	p.combined = c.Controllers == 0
@@ -206,10 +206,10 @@ func (p *plan) addClients() error {
 		p.offsets = len(p.topics)
 		p.addTopic(topicPlan{
 			name: "__consumer_offsets", internal: true, count: len(lives), created: len(lives), rf: config.OffsetsReplicationFactor, lives: lives, whole: config.OffsetsPartitions,
-			config: scenarios.TopicConfig{
+			config: scenario.TopicConfig{
 				MinInsyncReplicas: config.OffsetsMinInsyncReplicas, UncleanElection: config.OffsetsUncleanElection,
-				RetentionTime: scenarios.Forever, RetentionBytes: scenarios.Unbounded, SegmentBytes: 100 << 20,
-				SegmentTime: scenarios.Forever, FlushMessages: config.OffsetsFlushMessages, FlushTime: config.OffsetsFlushTime,
+				RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded, SegmentBytes: 100 << 20,
+				SegmentTime: scenario.Forever, FlushMessages: config.OffsetsFlushMessages, FlushTime: config.OffsetsFlushTime,
 			},
 		})
 	}
@@ -222,7 +222,7 @@ func (p *plan) addClients() error {
 }
 
 // subscribe gives a group its flat list of partitions and its mark.
-func (p *plan) subscribe(g *scenarios.Group, gp *groupPlan) error {
+func (p *plan) subscribe(g *scenario.Group, gp *groupPlan) error {
 	var taken uint32
 	for _, t := range g.Topics {
 		taken |= p.topics[t].groupBits

@@ -1,8 +1,6 @@
 package batch
 
-import (
-	"github.com/kafkasim/kafkasim/scenarios"
-)
+import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // Partitions that a fault adds to a topic stand on their brokers from the beginning, empty.
 // Until the fault no client hears of them and nothing of them
@@ -10,10 +8,10 @@ import (
 // the minutes after which clients look.
 
 // grown is how many partitions a topic has in the end.
-func grown(spec *scenarios.Spec, topic int) int {
+func grown(spec *scenario.Spec, topic int) int {
 	n := spec.Topics[topic].Partitions
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; f.Kind == scenarios.AddPartitions && f.Topic == topic {
+		if f := &spec.Faults[i]; f.Kind == scenario.AddPartitions && f.Topic == topic {
 			n = max(n, f.Partitions)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A partition has a replica on each broker that it will ever be on in a run, behind those that it begins with. They are
@@ -23,7 +23,7 @@ func (p *plan) place(seed uint64) [][]kafka.BrokerID {
 	}
 	spec := *p.spec
 	spec.Topics = p.given.Topics // retry topics move as Kafka's own
-	p.moves = scenarios.Reassignments(&spec, 0, slices.Clone(assigned), topics)
+	p.moves = scenario.Reassignments(&spec, 0, slices.Clone(assigned), topics)
 	p.partitions, p.replicas = slices.Clone(p.partitions), 0
 	for i := range assigned {
 		for _, m := range p.moves {

@@ -3,11 +3,11 @@ package batch
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // writerOf is the producer with which each member of a group writes what it has read; nil: it writes nothing.
-func writerOf(g *scenarios.Group) *scenarios.Producer {
+func writerOf(g *scenario.Group) *scenario.Producer {
 	if f := g.Processing.Failing; g.Writer == nil && f != nil {
 		return f.Writer
 	}
@@ -50,7 +50,7 @@ func (p *plan) charge(to []int64, producer int, records int64) {
 
 // withWriters is a scenario with the producers of its groups that write behind its own, and with their retry topics. They
 // offer nothing by themselves.
-func withWriters(spec *scenarios.Spec) *scenarios.Spec {
+func withWriters(spec *scenario.Spec) *scenario.Spec {
 	all := *spec
 	all.Producers, all.Topics, all.Groups = slices.Clip(all.Producers), slices.Clip(all.Topics), slices.Clone(all.Groups)
 	for i := range all.Groups {
@@ -60,8 +60,8 @@ func withWriters(spec *scenarios.Spec) *scenarios.Spec {
 		}
 		w := *writerOf(g)
 		w.Instances = g.MostMembers()
-		w.Rate = scenarios.Curve{Shape: scenarios.ConstantRate, Weekend: 1}
-		w.RecordSize = scenarios.RecordSize{Mean: 1, P99: 1, Fixed: true}
+		w.Rate = scenario.Curve{Shape: scenario.ConstantRate, Weekend: 1}
+		w.RecordSize = scenario.RecordSize{Mean: 1, P99: 1, Fixed: true}
 		for k := range spec.Producers {
 			if p := &spec.Producers[k]; slices.Contains(g.Topics, p.Topic) && p.Keys.Count > 0 {
 				w.Keys = p.Keys
@@ -73,7 +73,7 @@ func withWriters(spec *scenarios.Spec) *scenarios.Spec {
 			g.Topics = append(slices.Clip(g.Topics), w.Topic)
 		}
 		// What a producer gives up its member reads and sends again: as if it had gone on.
-		w.Config.MaxBlock, w.Config.DeliveryTimeout = scenarios.Forever, scenarios.Forever
+		w.Config.MaxBlock, w.Config.DeliveryTimeout = scenario.Forever, scenario.Forever
 		all.Producers = append(all.Producers, w)
 	}
 	return &all
@@ -82,7 +82,7 @@ func withWriters(spec *scenarios.Spec) *scenarios.Spec {
 // retryTopic is where a group writes records that it is to try again. Each pause has its own partitions, as many as the
 // largest topic of the group: so records wait in the order in which they are due. Spring Kafka and others have a topic for
 // each pause, which is the same to brokers.
-func retryTopic(spec *scenarios.Spec, g *scenarios.Group) scenarios.Topic {
+func retryTopic(spec *scenario.Spec, g *scenario.Group) scenario.Topic {
 	t := spec.Topics[g.Topics[0]]
 	t.Name, t.Assignment, t.Partitions = g.Name+"-retry", nil, 0
 	for _, read := range g.Topics {

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/services"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -57,7 +57,7 @@ type env struct {
 	stages  *stageMeter     // nil: nobody asks what is under way
 
 	existing    []int // partitions of each topic by now
-	topicConfig []scenarios.TopicConfig
+	topicConfig []scenario.TopicConfig
 	loadEnd     sim.Time
 	stopping    bool // load is over
 	done        bool

@@ -7,11 +7,11 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-const acksNone = scenarios.AcksNone
+const acksNone = scenario.AcksNone
 
 // observations lists what a finished replication saw, always in the same order.
 func (w *world) observations() []result.Observation {
@@ -112,11 +112,11 @@ func (w *world) returningBrokers() []bool {
 	}
 	for i := range w.injector.faults.active {
 		a, f := &w.injector.faults.active[i], &w.plan.spec.Faults[i]
-		if a.begun && f.Duration == scenarios.Forever && (f.Kind == scenarios.NetworkPartition || f.Kind == scenarios.NetworkLoss && f.Loss >= 1) {
+		if a.begun && f.Duration == scenario.Forever && (f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkLoss && f.Loss >= 1) {
 			return make([]bool, w.plan.brokers) // a running broker may be cut off permanently
 		}
 		for _, n := range a.nodes {
-			if a.begun && !a.ended && f.Duration != scenarios.Forever && int(n) < w.plan.brokers {
+			if a.begun && !a.ended && f.Duration != scenario.Forever && int(n) < w.plan.brokers {
 				returning[n] = !away[n]
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -110,14 +110,14 @@ func (s *scraper) trackStalls(w *world, at time.Duration) {
 	for b := range nodeID(w.plan.brokers) {
 		process, node, fenced := &w.net.processes[b], &s.run.Nodes[b], w.cluster.control.peers[b].fenced
 		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.cuts, func(c clientCut) bool { return slices.Contains(c.nodes, b) })
-		if n := len(node.Stalls); n == 0 || node.Stalls[n-1].To != scenarios.Forever {
+		if n := len(node.Stalls); n == 0 || node.Stalls[n-1].To != scenario.Forever {
 			if stalled && !fenced { // clients do not connect to a broker that is already fenced
-				node.Stalls = append(node.Stalls, scrape.Stall{From: at, To: scenarios.Forever, Fenced: scenarios.Forever})
+				node.Stalls = append(node.Stalls, scrape.Stall{From: at, To: scenario.Forever, Fenced: scenario.Forever})
 			}
 			continue
 		}
 		switch open := &node.Stalls[len(node.Stalls)-1]; {
-		case !stalled, !fenced && open.Fenced != scenarios.Forever: // a broker that is unfenced again starts a new stall
+		case !stalled, !fenced && open.Fenced != scenario.Forever: // a broker that is unfenced again starts a new stall
 			open.To = at
 		case fenced:
 			open.Fenced = min(open.Fenced, at)
@@ -205,7 +205,7 @@ func (s *scraper) partition(w *world, id kafka.PartitionID) {
 	add(&p.Replicas, float64(replicas))
 	add(&p.Adding, float64(image.Adding.Len()))
 	add(&p.InSync, float64(image.ISR.Len()))
-	add(&p.MinISR, float64(scenarios.EffectiveMinISR(w.cluster.control.minISR[p.Topic], replicas)))
+	add(&p.MinISR, float64(scenario.EffectiveMinISR(w.cluster.control.minISR[p.Topic], replicas)))
 	add(&p.Shrinks, float64(counts.shrinks))
 	add(&p.Expands, float64(counts.expands))
 	add(&p.Unclean, float64(counts.unclean))

@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -21,7 +21,7 @@ type seriesGrid struct {
 	count int // at most
 }
 
-func newSeriesGrid(spec *scenarios.Spec) seriesGrid {
+func newSeriesGrid(spec *scenario.Spec) seriesGrid {
 	// In whole sampling steps, rounded up.
 	step := max((spec.Duration/seriesPoints + tickStep - 1).Truncate(tickStep), tickStep)
 	return seriesGrid{step: step, count: result.MostInstants(spec, step)}

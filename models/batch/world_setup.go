@@ -6,7 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -22,12 +22,12 @@ type shared struct {
 	fetchers []*latencyTable   // replica fetchers' own delays, by broker
 	curves   []*workload.Curve // of producers
 	requests []*workload.Curve
-	keys     map[scenarios.Keys]*workload.Keys // nil: none
+	keys     map[scenario.Keys]*workload.Keys // nil: none
 	grid     seriesGrid
 }
 
 // newShared prepares a scenario.
-func newShared(spec *scenarios.Spec) (*shared, error) {
+func newShared(spec *scenario.Spec) (*shared, error) {
 	p, err := newPlan(spec)
 	if err != nil {
 		return nil, err
@@ -39,11 +39,11 @@ func newShared(spec *scenarios.Spec) (*shared, error) {
 		plan: p, events: eventRules(),
 		rtts: newRTTs(p),
 		grid: newSeriesGrid(spec),
-		keys: map[scenarios.Keys]*workload.Keys{{}: nil},
+		keys: map[scenario.Keys]*workload.Keys{{}: nil},
 	}
-	s.wakes = latencyTables(p, func(h *scenarios.Hardware) scenarios.Latency { return h.Wakeup })
-	s.clients = latencyTables(p, func(h *scenarios.Hardware) scenarios.Latency { return h.ClientDelay })
-	s.fetchers = latencyTables(p, func(h *scenarios.Hardware) scenarios.Latency { return h.ReplicaDelay })
+	s.wakes = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
+	s.clients = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ClientDelay })
+	s.fetchers = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ReplicaDelay })
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
 		s.curves = append(s.curves, workload.NewCurve(pr.Rate, spec.Duration))
@@ -59,7 +59,7 @@ func newShared(spec *scenarios.Spec) (*shared, error) {
 
 // latencyTables are a delay of every broker's machine, by broker; equal machines
 // share one.
-func latencyTables(p *plan, of func(*scenarios.Hardware) scenarios.Latency) []*latencyTable {
+func latencyTables(p *plan, of func(*scenario.Hardware) scenario.Latency) []*latencyTable {
 	tables := make([]*latencyTable, p.brokers)
 	for b := range tables {
 		law := of(p.cluster.Brokers[b].Hardware)
@@ -79,13 +79,13 @@ type rttTables struct{ same, cross *latencyTable }
 // machines' profiles. Controllers stand on machines like the first broker's;
 // clients' machines are unknown, so the broker's profile is used.
 func newRTTs(p *plan) []rttTables {
-	machine := func(class int) *scenarios.Hardware {
+	machine := func(class int) *scenario.Hardware {
 		if class < p.brokers {
 			return p.cluster.Brokers[class].Hardware
 		}
 		return nil
 	}
-	type laws struct{ same, cross scenarios.Latency }
+	type laws struct{ same, cross scenario.Latency }
 	known := map[laws]rttTables{}
 	classes := p.servers + 1
 	out := make([]rttTables, 0, classes*classes)
@@ -255,7 +255,7 @@ func (w *world) startClients() {
 		spec := &w.plan.spec.Groups[g]
 		phase := rng.New(w.seed, "group/"+spec.Name, "phase")
 		begin, spread := phase.UniformDuration(0, min(spec.Config.HeartbeatInterval, longestGroupPhase)), 100*time.Millisecond
-		if spec.Protocol == scenarios.ConsumerProtocol { // they are in their places already, each with a phase of its own
+		if spec.Protocol == scenario.ConsumerProtocol { // they are in their places already, each with a phase of its own
 			begin, spread = 0, min(spec.Config.HeartbeatInterval, prologue/2)
 		}
 		for i := gp.first; i < gp.first+spec.Members; i++ {

@@ -7,17 +7,17 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // Of is the scenario of the run with this seed: its random faults have become ordinary ones, behind
 // those that it plans and in order of time. Where nothing is random it is spec itself.
-func Of(spec *scenarios.Spec, seed uint64) *scenarios.Spec {
+func Of(spec *scenario.Spec, seed uint64) *scenario.Spec {
 	if !slices.ContainsFunc(spec.Faults, isRandom) {
 		return spec
 	}
-	var drawn []scenarios.Fault
+	var drawn []scenario.Fault
 	alike := make(map[string]int)
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
@@ -34,29 +34,29 @@ func Of(spec *scenarios.Spec, seed uint64) *scenarios.Spec {
 		p := process{spec: spec, fault: f, seed: seed, name: fmt.Sprintf("%s/%d/", name, alike[name])}
 		drawn = append(drawn, p.draw()...)
 	}
-	slices.SortStableFunc(drawn, func(a, b scenarios.Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(drawn, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	run := *spec
 	run.Faults = append(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom), drawn...)
 	return &run
 }
 
-func isRandom(f scenarios.Fault) bool { return f.Process != nil }
+func isRandom(f scenario.Fault) bool { return f.Process != nil }
 
 // A process is a random fault in one run.
 type process struct {
-	spec  *scenarios.Spec
-	fault *scenarios.Fault
+	spec  *scenario.Spec
+	fault *scenario.Fault
 	seed  uint64
 	name  string // of its streams
 }
 
 // draw makes all of its faults.
-func (p *process) draw() []scenarios.Fault {
+func (p *process) draw() []scenario.Fault {
 	law := p.fault.Process
-	if law.Law == scenarios.TracedFaults {
+	if law.Law == scenario.TracedFaults {
 		return p.traced()
 	}
-	var all []scenarios.Fault
+	var all []scenario.Fault
 	for _, unit := range p.spec.Units(p.fault) {
 		name := p.name + p.unitName(&unit)
 		ups, aways, others := rng.New(p.seed, name, "times up"), rng.New(p.seed, name, "times away"), rng.New(p.seed, name, "who else")
@@ -81,8 +81,8 @@ func (p *process) draw() []scenarios.Fault {
 }
 
 // traced are the faults of a trace: only for how long may be drawn.
-func (p *process) traced() []scenarios.Fault {
-	var all []scenarios.Fault
+func (p *process) traced() []scenario.Fault {
+	var all []scenario.Fault
 	aways := rng.New(p.seed, p.name, "times away")
 	for _, failure := range p.fault.Process.Failures {
 		if failure.At < p.spec.Duration {
@@ -93,21 +93,21 @@ func (p *process) traced() []scenarios.Fault {
 }
 
 // ordinary is a random fault that has come, at a time and to somebody.
-func ordinary(random *scenarios.Fault, at, away time.Duration, target scenarios.Target) scenarios.Fault {
+func ordinary(random *scenario.Fault, at, away time.Duration, target scenario.Target) scenario.Fault {
 	f := *random
 	f.Process, f.Drawn, f.At, f.Duration, f.Target = nil, true, at, away, target
 	return f
 }
 
 // unitName tells a unit from the others, whatever else the scenario has.
-func (p *process) unitName(unit *scenarios.Target) string {
+func (p *process) unitName(unit *scenario.Target) string {
 	cluster := p.spec.Clusters[unit.Cluster].Name
 	switch unit.Kind { //nolint:exhaustive // the others are numbered in their cluster
-	case scenarios.TargetRack:
+	case scenario.TargetRack:
 		return cluster + "/" + unit.Rack
-	case scenarios.TargetMember:
+	case scenario.TargetMember:
 		return fmt.Sprintf("%s/%s/%d", cluster, p.spec.Groups[unit.Group].Name, unit.Node)
-	case scenarios.TargetProducer:
+	case scenario.TargetProducer:
 		return fmt.Sprintf("%s/%s/%d", cluster, p.spec.Producers[unit.Producer].Name, unit.Node)
 	}
 	return fmt.Sprintf("%s/%d", cluster, unit.Node)

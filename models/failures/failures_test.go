@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// parse is a scenario of three days with 20 brokers and these faults.
-func parse(t *testing.T, faults string, files ...scenarios.File) *scenarios.Spec {
+// mustParse is a scenario of three days with 20 brokers and these faults.
+func mustParse(t *testing.T, faults string, files ...scenario.File) *scenario.Spec {
 	t.Helper()
 	text := `scenario: unlucky
 duration: 72 h
@@ -23,7 +24,7 @@ topics:
   - {name: events, partitions: 4, replication_factor: 3}
 faults:
 ` + faults
-	spec, problems := scenarios.ParseFiles("test.yaml", []byte(text), nil, scenarios.ReadFiles(files))
+	spec, problems := parse.Scenario("test.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(files)})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -47,7 +48,7 @@ func laws() []string {
 func TestAsOftenAsTheirMeanSays(t *testing.T) {
 	t.Parallel()
 	for _, law := range laws() {
-		spec := parse(t, "  - {"+law+", each: broker, kind: broker_crash, duration: 1 ns}\n")
+		spec := mustParse(t, "  - {"+law+", each: broker, kind: broker_crash, duration: 1 ns}\n")
 		for _, until := range []time.Duration{24 * time.Hour, 72 * time.Hour} {
 			runs := effort.Choose(100.0, 500, 500)
 			sum, squares := 0.0, 0.0
@@ -81,7 +82,7 @@ func TestTimesAway(t *testing.T) {
 		// With σ = ln(4)/z99 = 0.596 the mean is exp(σ²/2) medians, and the deviation √(exp(σ²) − 1) means.
 		{"{lognormal: {median: 20 min, p99: 80 min}}", 23.89, 15.62},
 	} {
-		spec := parse(t, "  - {process: exponential, mtbf: 2 h, each: broker, kind: broker_crash, duration: "+c.duration+"}\n")
+		spec := mustParse(t, "  - {process: exponential, mtbf: 2 h, each: broker, kind: broker_crash, duration: "+c.duration+"}\n")
 		sum, n := 0.0, 0.0
 		for seed := range uint64(20) {
 			back := make(map[int]time.Duration)
@@ -108,16 +109,16 @@ const (
 // TestEachHasItsOwnDraws: a seed gives one list, and a fault that is added changes no other.
 func TestEachHasItsOwnDraws(t *testing.T) {
 	t.Parallel()
-	only := func(spec *scenarios.Spec, kind scenarios.FaultKind) []scenarios.Fault {
-		faults := slices.DeleteFunc(Of(spec, 7).Faults, func(f scenarios.Fault) bool { return f.Kind != kind })
+	only := func(spec *scenario.Spec, kind scenario.FaultKind) []scenario.Fault {
+		faults := slices.DeleteFunc(Of(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
 		for i := range faults {
 			faults[i].Line = 0
 		}
 		return faults
 	}
-	alone := only(parse(t, crashes), scenarios.BrokerCrash)
-	both := parse(t, outages+planned+crashes)
-	if len(alone) < 50 || !reflect.DeepEqual(alone, only(both, scenarios.BrokerCrash)) {
+	alone := only(mustParse(t, crashes), scenario.BrokerCrash)
+	both := mustParse(t, outages+planned+crashes)
+	if len(alone) < 50 || !reflect.DeepEqual(alone, only(both, scenario.BrokerCrash)) {
 		t.Errorf("%d crashes are not the same beside lost racks", len(alone))
 	}
 	run := Of(both, 7)
@@ -127,13 +128,13 @@ func TestEachHasItsOwnDraws(t *testing.T) {
 	if reflect.DeepEqual(run.Faults, Of(both, 8).Faults) {
 		t.Error("two seeds give one list")
 	}
-	if run.Faults[0].Kind != scenarios.BrokerStop || run.Faults[0].Drawn {
+	if run.Faults[0].Kind != scenario.BrokerStop || run.Faults[0].Drawn {
 		t.Errorf("the first is %+v, want the planned one", run.Faults[0])
 	}
-	if !slices.IsSortedFunc(run.Faults[1:], func(a, b scenarios.Fault) int { return int(a.At - b.At) }) {
+	if !slices.IsSortedFunc(run.Faults[1:], func(a, b scenario.Fault) int { return int(a.At - b.At) }) {
 		t.Error("they are not in order of time")
 	}
-	if calm := parse(t, planned); Of(calm, 7) != calm {
+	if calm := mustParse(t, planned); Of(calm, 7) != calm {
 		t.Error("a scenario without random faults is not itself")
 	}
 }
@@ -141,10 +142,10 @@ func TestEachHasItsOwnDraws(t *testing.T) {
 // TestATraceComesAsWritten: what comes after the load is left out.
 func TestATraceComesAsWritten(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, "  - {process: trace, file: bad.csv, kind: broker_crash, duration: 10 min}\n",
-		scenarios.File{Name: "bad.csv", Text: "80 h,broker 1\n3 h,broker 2\n1 h,random\n"})
+	spec := mustParse(t, "  - {process: trace, file: bad.csv, kind: broker_crash, duration: 10 min}\n",
+		scenario.File{Name: "bad.csv", Text: "80 h,broker 1\n3 h,broker 2\n1 h,random\n"})
 	faults := Of(spec, 1).Faults
-	if len(faults) != 2 || faults[0].At != time.Hour || faults[0].Target.Kind != scenarios.TargetRandomBroker ||
+	if len(faults) != 2 || faults[0].At != time.Hour || faults[0].Target.Kind != scenario.TargetRandomBroker ||
 		faults[1].Target.Node != 2 || faults[1].Duration != 10*time.Minute {
 		t.Errorf("%+v", faults)
 	}
@@ -153,8 +154,8 @@ func TestATraceComesAsWritten(t *testing.T) {
 // TestWhoNeverReturnsFailsOnce: a broker without a duration is away for good.
 func TestWhoNeverReturnsFailsOnce(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, "  - {process: exponential, mtbf: 1 h, each: broker, kind: disk_loss}\n")
-	if faults := Of(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenarios.Forever {
+	spec := mustParse(t, "  - {process: exponential, mtbf: 1 h, each: broker, kind: disk_loss}\n")
+	if faults := Of(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenario.Forever {
 		t.Errorf("%d faults, want one of each of 20 brokers", len(faults))
 	}
 }

@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // century is a cluster of six brokers in three racks, which runs for a hundred years.
-func century(t *testing.T, faults string) *scenarios.Spec {
+func century(t *testing.T, faults string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: years
 duration: 36500 d
@@ -29,9 +30,9 @@ faults:
 }
 
 // only leaves the random faults of one cause.
-func only(spec *scenarios.Spec, cause string) *scenarios.Spec {
+func only(spec *scenario.Spec, cause string) *scenario.Spec {
 	one := *spec
-	one.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenarios.Fault) bool { return f.Process.Cause != cause })
+	one.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.Process.Cause != cause })
 	return &one
 }
 
@@ -97,7 +98,7 @@ func TestAFleetChangesNoOtherDraws(t *testing.T) {
 	t.Parallel()
 	const own = "  - {process: exponential, mtbf: 900 h, each: broker, kind: broker_crash, duration: 7 min}\n"
 	alone := Of(century(t, own), 7).Faults
-	beside := slices.DeleteFunc(Of(century(t, own+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenarios.Fault) bool { return f.Duration != 7*time.Minute })
+	beside := slices.DeleteFunc(Of(century(t, own+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
 	if len(alone) < 1000 || !reflect.DeepEqual(alone, beside) {
 		t.Errorf("%d crashes alone, %d beside a fleet", len(alone), len(beside))
 	}
@@ -106,19 +107,19 @@ func TestAFleetChangesNoOtherDraws(t *testing.T) {
 // TestWhoIsHitTogether: how many, where, and how far apart.
 func TestWhoIsHitTogether(t *testing.T) {
 	t.Parallel()
-	for words, check := range map[string]func(failure []scenarios.Fault) bool{
-		"each: broker, together: 2, within: 1 min, kind: broker_crash": func(f []scenarios.Fault) bool {
+	for words, check := range map[string]func(failure []scenario.Fault) bool{
+		"each: broker, together: 2, within: 1 min, kind: broker_crash": func(f []scenario.Fault) bool {
 			return len(f) == 2 && f[0].Target.Node%3 == f[1].Target.Node%3 && f[0].Target.Node != f[1].Target.Node && f[1].At > f[0].At
 		},
-		"each: broker, together: 9, kind: broker_crash": func(f []scenarios.Fault) bool { return len(f) == 2 }, // a rack has no more
-		"each: cluster, together: 4, kind: broker_stop": func(f []scenarios.Fault) bool { return len(f) == 4 && f[3].At == f[0].At },
-		"each: rack, kind: machine_loss":                func(f []scenarios.Fault) bool { return len(f) == 1 && f[0].Target.Kind == scenarios.TargetRack },
-		"each: rack, emptied: 100 %, kind: machine_loss": func(f []scenarios.Fault) bool {
-			return len(f) == 2 && f[0].Kind == scenarios.DiskLoss && f[1].Kind == scenarios.DiskLoss
+		"each: broker, together: 9, kind: broker_crash": func(f []scenario.Fault) bool { return len(f) == 2 }, // a rack has no more
+		"each: cluster, together: 4, kind: broker_stop": func(f []scenario.Fault) bool { return len(f) == 4 && f[3].At == f[0].At },
+		"each: rack, kind: machine_loss":                func(f []scenario.Fault) bool { return len(f) == 1 && f[0].Target.Kind == scenario.TargetRack },
+		"each: rack, emptied: 100 %, kind: machine_loss": func(f []scenario.Fault) bool {
+			return len(f) == 2 && f[0].Kind == scenario.DiskLoss && f[1].Kind == scenario.DiskLoss
 		},
-		"each: cluster, together: copies, kind: disk_loss": func(f []scenarios.Fault) bool {
+		"each: cluster, together: copies, kind: disk_loss": func(f []scenario.Fault) bool {
 			last := f[len(f)-1].Target
-			return last.Kind == scenarios.TargetLeaderOf && f[0].Target.Kind == scenarios.TargetFollowerOf && len(f) == 3-last.Topic
+			return last.Kind == scenario.TargetLeaderOf && f[0].Target.Kind == scenario.TargetFollowerOf && len(f) == 3-last.Topic
 		},
 	} {
 		faults := Of(century(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+words+"}\n"), 1).Faults

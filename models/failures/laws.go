@@ -6,24 +6,24 @@ import (
 
 	"gonum.org/v1/gonum/mathext"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // nextUp draws the time from a unit's return to its next failure.
-func nextUp(p *scenarios.FaultProcess, s *rng.Stream) time.Duration {
+func nextUp(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	switch p.Law {
-	case scenarios.WeibullFaults:
+	case scenario.WeibullFaults:
 		return saturate(weibullScale(p) * math.Pow(s.Exp(), 1/p.Shape))
-	case scenarios.LognormalFaults:
+	case scenario.LognormalFaults:
 		return s.LognormalDuration(p.Median, p.P99)
-	case scenarios.ExponentialFaults, scenarios.TracedFaults:
+	case scenario.ExponentialFaults, scenario.TracedFaults:
 	}
 	return exponential(p, s)
 }
 
 // exponential draws a time between failures that is as long at any age.
-func exponential(p *scenarios.FaultProcess, s *rng.Stream) time.Duration {
+func exponential(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	if p.PerYear > 0 {
 		return saturate(s.Exp() * p.MeanUp())
 	}
@@ -34,34 +34,34 @@ func exponential(p *scenarios.FaultProcess, s *rng.Stream) time.Duration {
 // day of a cluster that has run for long, and not with new machines: what is left then of the
 // time between two failures has the density (1 − F(t)) / mean, the equilibrium law of a renewal
 // process, with which failures are as frequent at the start as later.
-func firstUp(p *scenarios.FaultProcess, s *rng.Stream) time.Duration {
+func firstUp(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	switch p.Law {
-	case scenarios.WeibullFaults:
+	case scenario.WeibullFaults:
 		// With F(t) = 1 − exp(−(t/scale)^k), (t/scale)^k has a gamma law of shape 1/k.
 		return saturate(weibullScale(p) * math.Pow(mathext.GammaIncRegInv(1/p.Shape, s.OpenFloat64()), 1/p.Shape))
-	case scenarios.LognormalFaults:
+	case scenario.LognormalFaults:
 		// The time that a moment falls into is as much likelier as it is longer, which makes its
 		// median larger by exp(σ²); any part of it may be over.
 		sigma := math.Log(float64(p.P99)/float64(p.Median)) / rng.Z99
 		return saturate(float64(p.Median) * math.Exp(sigma*sigma+sigma*s.Norm()) * s.Float64())
-	case scenarios.ExponentialFaults, scenarios.TracedFaults:
+	case scenario.ExponentialFaults, scenario.TracedFaults:
 	}
 	return exponential(p, s)
 }
 
 // weibullScale is the scale of the law with this mean, which is scale × Γ(1 + 1/k).
-func weibullScale(p *scenarios.FaultProcess) float64 {
+func weibullScale(p *scenario.FaultProcess) float64 {
 	return float64(p.MTBF) / math.Gamma(1+1/p.Shape)
 }
 
 // timeAway draws for how long a unit is away, at least a nanosecond.
-func timeAway(d *scenarios.RandomDuration, s *rng.Stream) time.Duration {
+func timeAway(d *scenario.RandomDuration, s *rng.Stream) time.Duration {
 	switch d.Distribution {
-	case scenarios.ExponentialTime:
+	case scenario.ExponentialTime:
 		return max(1, s.ExpDuration(d.Mean))
-	case scenarios.LognormalTime:
+	case scenario.LognormalTime:
 		return max(1, s.LognormalDuration(d.Median, d.P99))
-	case scenarios.FixedTime:
+	case scenario.FixedTime:
 	}
 	return d.Mean
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Approximations lists the metrics that can differ from the batch model's in this scenario by more than
@@ -62,7 +62,7 @@ func (p *plan) conditions() conditions {
 	for i := range p.spec.Producers {
 		x := &p.spec.Producers[i]
 		c.keyless = c.keyless || x.Keys.Count == 0
-		c.acksNone = c.acksNone || x.Config.Acks == scenarios.AcksNone
+		c.acksNone = c.acksNone || x.Config.Acks == scenario.AcksNone
 		c.transactions = c.transactions || x.Config.Transactional
 		c.bursts = c.bursts || len(x.Rate.Bursts) > 0
 		c.producerQuota = c.producerQuota || p.writers[i].held != nil
@@ -74,23 +74,23 @@ func (p *plan) conditions() conditions {
 		c.fastConsumers = c.fastConsumers || record <= fastRecord
 		c.longPolls = c.longPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPoll.Seconds()
 		c.overloaded = c.overloaded || p.peakRate(g)*record.Seconds() > float64(g.MostMembers())
-		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenarios.CommitAfterProcessing
+		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenario.CommitAfterProcessing
 		c.consumerQuota = c.consumerQuota || p.nearsQuota(p.allowances[i])
 	}
 	return c
 }
 
-func (c *conditions) noteFault(spec *scenarios.Spec, f *scenarios.Fault) {
+func (c *conditions) noteFault(spec *scenario.Spec, f *scenario.Fault) {
 	if f.Move != nil {
-		c.reassigns, c.throttles = true, c.throttles || f.Move.Throttle != scenarios.Unthrottled
+		c.reassigns, c.throttles = true, c.throttles || f.Move.Throttle != scenario.Unthrottled
 	}
-	if !hitsBrokers(f.Kind) || f.Target.Kind == scenarios.TargetMember {
-		c.rebalances = c.rebalances || f.Target.Kind == scenarios.TargetMember && f.Kind != scenarios.SlowDownstream || f.Kind == scenarios.NodeLoss
-		c.slowsDown = c.slowsDown || f.Kind == scenarios.SlowDownstream
+	if !hitsBrokers(f.Kind) || f.Target.Kind == scenario.TargetMember {
+		c.rebalances = c.rebalances || f.Target.Kind == scenario.TargetMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+		c.slowsDown = c.slowsDown || f.Kind == scenario.SlowDownstream
 		return
 	}
 	c.brokerFails = true
-	c.brokerStalls = c.brokerStalls || !slices.Contains([]scenarios.FaultKind{scenarios.BrokerStop, scenarios.RollingRestart, scenarios.ReplaceBroker}, f.Kind)
+	c.brokerStalls = c.brokerStalls || !slices.Contains([]scenario.FaultKind{scenario.BrokerStop, scenario.RollingRestart, scenario.ReplaceBroker}, f.Kind)
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		c.brokerStalls = c.brokerStalls || t.ReplicationFactor == t.EffectiveMinISR()
@@ -99,7 +99,7 @@ func (c *conditions) noteFault(spec *scenarios.Spec, f *scenarios.Fault) {
 }
 
 // peakRate is an upper bound on the records per second that a group receives.
-func (p *plan) peakRate(g *scenarios.Group) (rate float64) {
+func (p *plan) peakRate(g *scenario.Group) (rate float64) {
 	for _, topic := range g.Topics {
 		for _, i := range p.byTopic[topic] {
 			rate += p.streams[i].highest(0, p.streams[i].curve.End())

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -18,7 +18,7 @@ func TestStateIsLoadedFirst(t *testing.T) {
 		load, checkpoint time.Duration
 	}{{0, time.Second}, {10 * time.Second, time.Second}, {10 * time.Second, time.Minute}} {
 		// Each of 12 partitions takes so long to load, and each of the three others gets one.
-		state := scenarios.State{Size: unit.Bytes(float64(restore) * 12 * c.load.Seconds()), Checkpoint: c.checkpoint, Restore: restore}
+		state := scenario.State{Size: unit.Bytes(float64(restore) * 12 * c.load.Seconds()), Checkpoint: c.checkpoint, Restore: restore}
 		spec := specOf(t, hour+dies)
 		spec.Groups[0].State = &state
 		g := live(spec)

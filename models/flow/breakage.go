@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -14,7 +14,7 @@ import (
 // A breakage is a fault that hits brokers, with its target found.
 type breakage struct {
 	at       sim.Time
-	kind     scenarios.FaultKind
+	kind     scenario.FaultKind
 	away     time.Duration // Forever: they do not come back
 	recovery time.Duration // of their logs, after an unclean shutdown
 	stale    time.Duration // for how long their logs had not grown, if the fault interrupts a recovery
@@ -22,13 +22,13 @@ type breakage struct {
 	catchUps []catchUp     // in the order of partitions; those that catch up at once are left out
 	brokers  []kafka.BrokerID
 	voters   []int // controllers that go with them, as a slice numbers them: 101..
-	fault    *scenarios.Fault
-	replaced *scenarios.Fault // that gives its one broker an empty machine; nil: none does
+	fault    *scenario.Fault
+	replaced *scenario.Fault // that gives its one broker an empty machine; nil: none does
 }
 
 // ends is when its brokers are back.
 func (b *breakage) ends() sim.Time {
-	if b.away == scenarios.Forever {
+	if b.away == scenario.Forever {
 		return sim.Never
 	}
 	return b.at.Add(b.away)
@@ -39,8 +39,8 @@ func (b *breakage) recovered() sim.Time { return b.ends().Add(b.recovery) }
 
 // lacks is for how long they do not have what the others have.
 func (b *breakage) lacks() time.Duration {
-	if b.away == scenarios.Forever || b.copies == scenarios.Forever {
-		return scenarios.Forever
+	if b.away == scenario.Forever || b.copies == scenario.Forever {
+		return scenario.Forever
 	}
 	return b.away + b.recovery + b.copies
 }
@@ -55,7 +55,7 @@ func (d *day) breakages(full []breakage, draws *rng.Stream) (all []breakage, war
 	all = slices.Clone(full)
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; hitsBrokers(f.Kind) && f.Target.Kind != scenarios.TargetMember {
+		if f := &spec.Faults[i]; hitsBrokers(f.Kind) && f.Target.Kind != scenario.TargetMember {
 			faults = append(faults, i)
 		}
 	}
@@ -71,15 +71,15 @@ func (d *day) breakages(full []breakage, draws *rng.Stream) (all []breakage, war
 		}
 		slices.Sort(brokers)
 		brokers = slices.Compact(brokers)
-		if len(brokers) == 0 && f.Target.Kind == scenarios.TargetRack {
+		if len(brokers) == 0 && f.Target.Kind == scenario.TargetRack {
 			continue // controllers stand alone in it, and a day has incidents of brokers only
 		}
-		if f.Kind == scenarios.ReplaceBroker && len(brokers) > 0 {
+		if f.Kind == scenario.ReplaceBroker && len(brokers) > 0 {
 			all = replacement(spec, all, f, brokers[0])
 			interruptRecovery(all[:len(all)-1], &all[len(all)-1])
 			continue
 		}
-		if f.Kind == scenarios.RollingRestart {
+		if f.Kind == scenario.RollingRestart {
 			all = d.oneByOne(all, f, brokers)
 			continue
 		}
@@ -105,7 +105,7 @@ const manyBrokers = 6
 
 // groupSimultaneous groups the indexes of faults that do the same to many brokers at the same time. Every other
 // fault is a group of its own.
-func groupSimultaneous(spec *scenarios.Spec, faults []int) (groups [][]int) {
+func groupSimultaneous(spec *scenario.Spec, faults []int) (groups [][]int) {
 	grouped := map[int]bool{}
 	for n, i := range faults {
 		if grouped[i] {
@@ -114,7 +114,7 @@ func groupSimultaneous(spec *scenarios.Spec, faults []int) (groups [][]int) {
 		f, group := &spec.Faults[i], []int{i}
 		for _, k := range faults[n+1:] {
 			other := &spec.Faults[k]
-			if other.At != f.At || f.Target.Kind != scenarios.TargetBroker || f.Kind == scenarios.ReplaceBroker || f.Kind == scenarios.RollingRestart {
+			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
 				break
 			}
 			if other.Kind == f.Kind && other.Duration == f.Duration && other.Target.Kind == f.Target.Kind && other.Target.Cluster == f.Target.Cluster {
@@ -133,16 +133,16 @@ func groupSimultaneous(spec *scenarios.Spec, faults []int) (groups [][]int) {
 }
 
 // skipped is the warning for fault i, whose target is down.
-func skipped(i int, f *scenarios.Fault) string {
+func skipped(i int, f *scenario.Fault) string {
 	if f.Drawn {
-		return scenarios.SkippedAtRandom
+		return scenario.SkippedAtRandom
 	}
 	return fmt.Sprintf("fault %d (line %d) at %s was skipped: its target is down already", i+1, f.Line, f.At)
 }
 
 // loseQuorum adds the controllers that brokers of a combined cluster take with them, where too few are left.
 // Else another one takes over within some 3 s (kafka.md A.8), which a day leaves out.
-func (c *cluster) loseQuorum(spec *scenarios.Spec, all []breakage) {
+func (c *cluster) loseQuorum(spec *scenario.Spec, all []breakage) {
 	for i := range all {
 		b := &all[i]
 		voters := c.combined(spec, b)
@@ -163,7 +163,7 @@ func (c *cluster) loseQuorum(spec *scenarios.Spec, all []breakage) {
 }
 
 // combined are the controllers that run in the brokers of a breakage, as a slice numbers them.
-func (c *cluster) combined(spec *scenarios.Spec, b *breakage) []int {
+func (c *cluster) combined(spec *scenario.Spec, b *breakage) []int {
 	which := c.clusterOf(b.brokers[0])
 	if spec.Clusters[which].Controllers > 0 {
 		return nil
@@ -178,8 +178,8 @@ func (c *cluster) combined(spec *scenarios.Spec, b *breakage) []int {
 }
 
 // votersHit are the controllers that stand in a rack that is lost.
-func votersHit(c *scenarios.Cluster, f *scenarios.Fault) []int {
-	if f.Kind != scenarios.RackLoss {
+func votersHit(c *scenario.Cluster, f *scenario.Fault) []int {
+	if f.Kind != scenario.RackLoss {
 		return nil
 	}
 	var voters []int
@@ -192,10 +192,10 @@ func votersHit(c *scenarios.Cluster, f *scenarios.Fault) []int {
 }
 
 // hitsBrokers reports whether a kind of fault takes brokers away for a while.
-func hitsBrokers(kind scenarios.FaultKind) bool {
+func hitsBrokers(kind scenario.FaultKind) bool {
 	switch kind { //nolint:exhaustive // the others hit clients, controllers or networks
-	case scenarios.BrokerCrash, scenarios.BrokerStop, scenarios.BrokerPause, scenarios.MachineLoss,
-		scenarios.DiskLoss, scenarios.RackLoss, scenarios.RollingRestart, scenarios.ReplaceBroker:
+	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss,
+		scenario.DiskLoss, scenario.RackLoss, scenario.RollingRestart, scenario.ReplaceBroker:
 		return true
 	}
 	return false
@@ -207,13 +207,13 @@ const stopAndStart = 2 * time.Second
 
 // oneByOne appends a rolling restart: a broker is stopped when the one before has been back for
 // a while.
-func (d *day) oneByOne(all []breakage, f *scenarios.Fault, brokers []kafka.BrokerID) []breakage {
+func (d *day) oneByOne(all []breakage, f *scenario.Fault, brokers []kafka.BrokerID) []breakage {
 	c, at := &d.cluster, sim.Time(f.At)
 	for _, b := range brokers {
 		// The duration counts from the end of the process, which takes a fifth of a start to exit (batch.exitLaw).
 		start := c.nodes[b-1].Hardware.CleanLoad.Median
 		away := stopAndStart + start/5 + f.Duration
-		all = d.withRecovery(all, breakage{at: at, kind: scenarios.BrokerStop, away: away, brokers: []kafka.BrokerID{b}, fault: f})
+		all = d.withRecovery(all, breakage{at: at, kind: scenario.BrokerStop, away: away, brokers: []kafka.BrokerID{b}, fault: f})
 		at = at.Add(away + start + stopAndStart + f.Pause)
 	}
 	return all
@@ -242,14 +242,14 @@ func (c *cluster) leader(p int32, all []breakage, at sim.Time) kafka.BrokerID {
 }
 
 // named are the brokers that a target names at a time.
-func (c *cluster) named(t *scenarios.Target, all []breakage, at sim.Time, draws *rng.Stream) []kafka.BrokerID {
+func (c *cluster) named(t *scenario.Target, all []breakage, at sim.Time, draws *rng.Stream) []kafka.BrokerID {
 	switch t.Kind { //nolint:exhaustive // the others name all brokers, or none and are refused before
-	case scenarios.TargetBroker:
+	case scenario.TargetBroker:
 		return []kafka.BrokerID{kafka.BrokerID(c.before[t.Cluster] + t.Node)}
-	case scenarios.TargetLeaderOf, scenarios.TargetFollowerOf:
+	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		p := int32(c.first[t.Topic] + t.Partition)
 		leader := c.leader(p, all, at)
-		if t.Kind == scenarios.TargetLeaderOf && leader != kafka.NoBroker {
+		if t.Kind == scenario.TargetLeaderOf && leader != kafka.NoBroker {
 			return []kafka.BrokerID{leader}
 		}
 		for _, b := range c.placed[p] {
@@ -258,7 +258,7 @@ func (c *cluster) named(t *scenarios.Target, all []breakage, at sim.Time, draws 
 			}
 		}
 		return nil
-	case scenarios.TargetRandomBroker:
+	case scenario.TargetRandomBroker:
 		brokers := slices.DeleteFunc(c.brokersOf(t.Cluster), func(b kafka.BrokerID) bool { return isDown(all, b, at) })
 		if len(brokers) == 0 {
 			return nil
@@ -266,6 +266,6 @@ func (c *cluster) named(t *scenarios.Target, all []breakage, at sim.Time, draws 
 		return []kafka.BrokerID{brokers[draws.IntN(len(brokers))]}
 	}
 	return slices.DeleteFunc(c.brokersOf(t.Cluster), func(b kafka.BrokerID) bool {
-		return t.Kind == scenarios.TargetRack && c.nodes[b-1].Rack != t.Rack
+		return t.Kind == scenario.TargetRack && c.nodes[b-1].Rack != t.Rack
 	})
 }

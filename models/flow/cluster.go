@@ -5,25 +5,25 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A cluster is where the partitions of a day stand, in one replication. Brokers are numbered
 // through all clusters of a scenario: those of the second follow those of the first.
 type cluster struct {
-	before  []int               // by cluster of the scenario: how many brokers those before it have
-	nodes   []*scenarios.Broker // by broker, from 0
-	first   []int               // number of each topic's first partition
-	placed  [][]kafka.BrokerID  // by partition, preferred leader first
-	hosts   [][]int32           // by broker, from 0: its partitions, ascending
-	reigns  reigns              // of those that others lead for a while
-	shifts  []shift             // in the order in which they are through
-	shifted int                 // how many of them placed and hosts have
+	before  []int              // by cluster of the scenario: how many brokers those before it have
+	nodes   []*scenario.Broker // by broker, from 0
+	first   []int              // number of each topic's first partition
+	placed  [][]kafka.BrokerID // by partition, preferred leader first
+	hosts   [][]int32          // by broker, from 0: its partitions, ascending
+	reigns  reigns             // of those that others lead for a while
+	shifts  []shift            // in the order in which they are through
+	shifted int                // how many of them placed and hosts have
 }
 
 // place puts the partitions where the truth model would: from the same draws.
-func place(spec *scenarios.Spec, seed uint64) cluster {
+func place(spec *scenario.Spec, seed uint64) cluster {
 	var c cluster
 	racks := make([][]string, len(spec.Clusters))
 	for i := range spec.Clusters {

@@ -9,19 +9,20 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // stock has what the days of these tests have simulated, for those that are alike in it.
 var stock impact.Stock //nolint:gochecknoglobals // tests have nothing else in common
 
 // runDay runs the first replication of a day that a test has written.
-func runDay(t *testing.T, text string, set ...scenarios.Override) result.Replication {
+func runDay(t *testing.T, text string, set ...scenario.Override) result.Replication {
 	t.Helper()
 	spec, problems := scenarios.Parse("day.yaml", []byte(text), set)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if lacking := spec.UnsupportedBy(scenarios.FlowPlane); len(lacking) > 0 {
+	if lacking := spec.UnsupportedBy(scenario.FlowPlane); len(lacking) > 0 {
 		t.Fatal(lacking)
 	}
 	if what, _ := Lacks(spec); what != "" {

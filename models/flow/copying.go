@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -29,11 +29,11 @@ type catchUp struct {
 
 // catchesUp reports whether the brokers return and then have to fetch what they missed.
 func (b *breakage) catchesUp() bool {
-	return b.away != scenarios.Forever && (b.kind != scenarios.BrokerPause || b.away >= longPause || b.replaced != nil)
+	return b.away != scenario.Forever && (b.kind != scenario.BrokerPause || b.away >= longPause || b.replaced != nil)
 }
 
 // losesLogs reports whether the brokers return with empty disks.
-func (b *breakage) losesLogs() bool { return b.replaced != nil || b.kind == scenarios.DiskLoss }
+func (b *breakage) losesLogs() bool { return b.replaced != nil || b.kind == scenario.DiskLoss }
 
 // catchUpFrom returns the catch-up times of the partitions from p on.
 func (b *breakage) catchUpFrom(p int32) []catchUp {
@@ -43,8 +43,8 @@ func (b *breakage) catchUpFrom(p int32) []catchUp {
 
 // lacksIn is how long after the fault the replicas of the partitions from first to end-1 are all in sync again.
 func (b *breakage) lacksIn(first, end int32) time.Duration {
-	if b.away == scenarios.Forever {
-		return scenarios.Forever
+	if b.away == scenario.Forever {
+		return scenario.Forever
 	}
 	longest := time.Duration(0)
 	for _, c := range b.catchUpFrom(first) {
@@ -58,7 +58,7 @@ func (b *breakage) lacksIn(first, end int32) time.Duration {
 
 // fetchesFrom is when the brokers of a breakage begin to fetch again.
 func (c *cluster) fetchesFrom(b *breakage) sim.Time {
-	if b.kind == scenarios.BrokerPause && b.replaced == nil {
+	if b.kind == scenario.BrokerPause && b.replaced == nil {
 		return b.ends()
 	}
 	return b.recovered().Add(c.nodes[b.brokers[0]-1].Hardware.CleanLoad.Median)
@@ -146,7 +146,7 @@ func (h *haulage) writableShare(p int32, b *breakage, outages []*breakage) float
 func (d *day) acceptsWrites(p int32, inSync int) bool {
 	topic, _ := d.cluster.topicOf(p)
 	return inSync >= d.spec.Topics[topic].EffectiveMinISR() ||
-		inSync > 0 && slices.ContainsFunc(d.byTopic[topic], func(i int) bool { return d.streams[i].config.Acks != scenarios.AcksAll })
+		inSync > 0 && slices.ContainsFunc(d.byTopic[topic], func(i int) bool { return d.streams[i].config.Acks != scenario.AcksAll })
 }
 
 // leaderReturns reports whether a partition without a leader waits for a replica that will return with its log.
@@ -154,7 +154,7 @@ func (h *haulage) leaderReturns(p int32) bool {
 	topic, _ := h.cluster.topicOf(p)
 	return !h.spec.Topics[topic].Config.UncleanElection && slices.ContainsFunc(h.placed[p], func(x kafka.BrokerID) bool {
 		b := h.load.outages[x]
-		return h.lag(p, x) == nil && (b == nil || b.away != scenarios.Forever && !b.losesLogs())
+		return h.lag(p, x) == nil && (b == nil || b.away != scenario.Forever && !b.losesLogs())
 	})
 }
 
@@ -170,6 +170,6 @@ func (h *haulage) recordCatchUp(j *job) {
 		}
 	}
 	if j.open > 0 {
-		b.copies = scenarios.Forever
+		b.copies = scenario.Forever
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -12,7 +12,7 @@ import (
 // way, and its disk.
 type credit struct{ in, out, disk host.Bucket }
 
-func newCredit(h *scenarios.Hardware) credit {
+func newCredit(h *scenario.Hardware) credit {
 	saved := func(base, burst unit.ByteRate, lasts time.Duration) host.Bucket {
 		return host.NewBucket(float64(base), float64(burst), float64(burst-base)*lasts.Seconds())
 	}
@@ -22,7 +22,7 @@ func newCredit(h *scenarios.Hardware) credit {
 
 // spend takes a traffic of some seconds out of the credit, and returns the share of that time
 // in which each resource works: above 1 it gets more than it can do.
-func (c *credit) spend(t *traffic, h *scenarios.Hardware, seconds float64) [4]float64 {
+func (c *credit) spend(t *traffic, h *scenario.Hardware, seconds float64) [4]float64 {
 	var use [4]float64
 	use[host.CPU] = (h.CPUIdle + (t.in+t.out)/1e6*h.CPUPerMB.Seconds()) / float64(max(1, h.Cores))
 	use[host.NetworkIn] = pay(&c.in, t.in, seconds)
@@ -46,7 +46,7 @@ func (c *credit) bursts(r host.Resource) bool {
 }
 
 // room is the most of each direction that a machine can do for some seconds beside a traffic.
-func (c *credit) room(t *traffic, h *scenarios.Hardware, seconds float64) traffic {
+func (c *credit) room(t *traffic, h *scenario.Hardware, seconds float64) traffic {
 	cpu := (float64(h.Cores)-h.CPUIdle)/h.CPUPerMB.Seconds()*1e6 - t.in - t.out
 	disk := c.disk.Amount(seconds)/seconds - t.onDisk(h)
 	return traffic{
@@ -57,6 +57,6 @@ func (c *credit) room(t *traffic, h *scenarios.Hardware, seconds float64) traffi
 
 // reads is how many bytes a second a disk gives readers for some seconds beside a traffic: what
 // writing leaves, and half of it in any case, as host.Disk has it of Linux.
-func (c *credit) reads(t *traffic, h *scenarios.Hardware, seconds float64) float64 {
+func (c *credit) reads(t *traffic, h *scenario.Hardware, seconds float64) float64 {
 	return max(c.room(t, h, seconds).read, c.disk.Amount(seconds)/seconds/2*float64(h.DiskRead)/float64(h.DiskWrite))
 }

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
-	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -186,7 +186,7 @@ func (d *day) rateOf(topic int, at sim.Time) unit.Rate {
 
 // elsewhere is after how long a topic takes writes in partitions of other classes than one.
 func (d *day) elsewhere(classes []hitClass, outcomes []impact.Outcome, one int) time.Duration {
-	hit, soonest := 0, scenarios.Forever
+	hit, soonest := 0, scenario.Forever
 	for i := range classes {
 		hit += len(classes[i].partitions)
 		if i != one {
@@ -229,7 +229,7 @@ func (d *day) suffer(at sim.Time, class *hitClass, o *impact.Outcome, elsewhere 
 	around := d.detourOf(at, class, o, elsewhere)
 	for i, p := range class.partitions {
 		own := o
-		if class.early != nil && slowest != scenarios.Forever {
+		if class.early != nil && slowest != scenario.Forever {
 			own = new(*o)
 			own.UnderReplicated = min(o.UnderReplicated, max(slowest-class.early[i], o.UnderMinISR))
 		}
@@ -273,7 +273,7 @@ func (d *day) wait(p int32, gap span, others detour) (longest time.Duration) {
 		until, waited := gap.to, gap.to.Sub(gap.from)
 		if around := others.begins(&d.spec.Producers[s.producer]); around < gap.to {
 			until = around
-			if limit := s.config.DeliveryTimeout; limit != scenarios.Forever {
+			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, until.Sub(gap.from)+limit)
 			}
 		}
@@ -342,7 +342,7 @@ func (d *day) loseUnconfirmed(p int32, at sim.Time, records float64) {
 	topic, number := d.cluster.topicOf(p)
 	rates, total := make([]float64, len(d.byTopic[topic])), 0.0
 	for k, i := range d.byTopic[topic] {
-		if s := &d.streams[i]; s.config.Acks == scenarios.AcksNone {
+		if s := &d.streams[i]; s.config.Acks == scenario.AcksNone {
 			rates[k] = s.share(number) * s.rate(at)
 			total += rates[k]
 		}
@@ -392,7 +392,7 @@ func (d *day) givenUp(topic int, back sim.Time) sim.Time {
 	longest := time.Duration(0)
 	for _, i := range d.byTopic[topic] {
 		if longest = max(longest, d.streams[i].config.DeliveryTimeout); d.streams[i].router != nobody {
-			longest = scenarios.Forever
+			longest = scenario.Forever
 		}
 	}
 	return back.Add(-longest)
@@ -459,7 +459,7 @@ func (d *day) waitBehind(at sim.Time, classes []hitClass, outcomes []impact.Outc
 	}
 	for i := range d.streams {
 		s := &d.streams[i]
-		if s.topic != topic || s.config.Acks != scenarios.AcksAll {
+		if s.topic != topic || s.config.Acks != scenario.AcksAll {
 			continue
 		}
 		for n := range s.partitions {

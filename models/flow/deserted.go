@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -40,7 +40,7 @@ func (d *day) desert(x *incident, outcomes []impact.Outcome) {
 func (x *incident) refused(brokers []kafka.BrokerID, at sim.Time) bool {
 	return !slices.ContainsFunc(brokers, func(broker kafka.BrokerID) bool {
 		i := downBy(x.breakages, broker, at)
-		return i < 0 || !slices.Contains([]scenarios.FaultKind{scenarios.BrokerCrash, scenarios.BrokerStop, scenarios.DiskLoss}, x.breakages[i].kind)
+		return i < 0 || !slices.Contains([]scenario.FaultKind{scenario.BrokerCrash, scenario.BrokerStop, scenario.DiskLoss}, x.breakages[i].kind)
 	})
 }
 
@@ -48,7 +48,7 @@ func (x *incident) refused(brokers []kafka.BrokerID, at sim.Time) bool {
 // retries a request only where it has another broker to turn to), and tries to join again until somebody does, after
 // pauses that grow to retry.backoff.max.ms.
 func (g *readers) miss(until sim.Time) {
-	if g.spec.Client != scenarios.FranzGo {
+	if g.spec.Client != scenario.FranzGo {
 		return
 	}
 	g.crew.Desert(until.Add(time.Duration(g.draws.Float64() * float64(g.spec.Config.RetryBackoffMax))))

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -85,7 +85,7 @@ func (d *day) fillDisks() (full []breakage) {
 				logs[p] = bytes
 			}
 		}
-		dies := breakage{at: to, kind: scenarios.BrokerCrash, away: scenarios.Forever, fault: &scenarios.Fault{Topic: -1}}
+		dies := breakage{at: to, kind: scenario.BrokerCrash, away: scenario.Forever, fault: &scenario.Fault{Topic: -1}}
 		moved = d.cluster.appendMovedSizes(moved, logs)
 		undeleted := d.undeletedReplicas(to, moved)
 		for i, used := range d.used(to, logs) {
@@ -158,5 +158,5 @@ func (d *day) takesWrites(p int32, full []breakage, at sim.Time) bool {
 	topic, _ := d.cluster.topicOf(p)
 	left := len(slices.DeleteFunc(slices.Clone(d.cluster.placed[p]), func(b kafka.BrokerID) bool { return isDown(full, b, at) }))
 	return left >= d.spec.Topics[topic].EffectiveMinISR() ||
-		left > 0 && slices.ContainsFunc(d.byTopic[topic], func(i int) bool { return d.streams[i].config.Acks != scenarios.AcksAll })
+		left > 0 && slices.ContainsFunc(d.byTopic[topic], func(i int) bool { return d.streams[i].config.Acks != scenario.AcksAll })
 }

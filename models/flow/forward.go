@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // inOrder are the groups of a scenario, each behind those that forward records to it.
-func inOrder(spec *scenarios.Spec) []int {
+func inOrder(spec *scenario.Spec) []int {
 	feeders := make([][]int, len(spec.Topics))
 	for g := range spec.Groups {
 		if to := spec.Groups[g].Forward; to != nil {
@@ -144,14 +144,14 @@ func (d *day) passOn(group int) {
 // curve is the rate at which a stream comes out of the group: what came to it less what it
 // holds back, between two marks at an even rate.
 func (t *trail) curve(k int, in reading) *workload.Curve {
-	c := scenarios.Curve{Shape: scenarios.StepRate, Weekend: 1}
+	c := scenario.Curve{Shape: scenario.StepRate, Weekend: 1}
 	at, passed, held := sim.Time(0), 0.0, 0.0
 	until := func(next sim.Time) {
 		if next <= at {
 			return
 		}
 		out := max(passed, in.records(0, next)-held)
-		c.Points = append(c.Points, scenarios.RatePoint{At: time.Duration(at), Rate: unit.Rate((out - passed) / next.Sub(at).Seconds())})
+		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(at), Rate: unit.Rate((out - passed) / next.Sub(at).Seconds())})
 		at, passed = next, out
 	}
 	calm := func(end sim.Time) {

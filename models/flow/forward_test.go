@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A front cluster takes records, a router copies them into another one, where two groups read
@@ -57,7 +57,7 @@ func TestARouterCopiesOn(t *testing.T) {
 func TestWhatARouterHeldBackComesLater(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	day := runDay(t, hierarchy, scenarios.Override{Path: "faults", Value: "[{at: 20 min, kind: consumer_crash, target: members of router, duration: 10 min}]"})
+	day := runDay(t, hierarchy, scenario.Override{Path: "faults", Value: "[{at: 20 min, kind: consumer_crash, target: members of router, duration: 10 min}]"})
 	most := 0.0
 	for i := range day.Series {
 		if day.Series[i].Name == "network.in{cluster=back,broker=1}" {
@@ -66,7 +66,7 @@ func TestWhatARouterHeldBackComesLater(t *testing.T) {
 			}
 		}
 	}
-	capacity := 4 / (1e-3 + host.CostOf(scenarios.Java).Consume.Seconds())
+	capacity := 4 / (1e-3 + host.CostOf(scenario.Java).Consume.Seconds())
 	about(t, "the most that comes to the back cluster", most, capacity*1000, 0.05)
 	// 10 min × 2,400/s wait, and some seconds until the members have their partitions again.
 	about(t, "the lag of the router", maxOf(t, day, "lag.records{group=router}"), 600*2400, 0.05)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -61,7 +61,7 @@ func (g *readers) handBack(v *rebalance.Move, m *reader, share float64, left []l
 	if !lives && m.until > m.begun {
 		done = min(1, v.At.Sub(m.begun).Seconds()/m.until.Sub(m.begun).Seconds())
 	}
-	passed := g.spec.Commit == scenarios.CommitBeforeProcessing || lives && v.Commit != sim.Never && g.spec.Client == scenarios.Java
+	passed := g.spec.Commit == scenario.CommitBeforeProcessing || lives && v.Commit != sim.Never && g.spec.Client == scenario.Java
 	passed = passed && (g.state == nil || lives && g.spec.HasWarmups())
 	for i := range m.hand {
 		l := &m.hand[i]
@@ -131,7 +131,7 @@ func (g *readers) uncommitted(m *reader, v *rebalance.Move) (done float64, since
 		return m.done, v.Commit
 	case v.Commit != sim.Never:
 		return g.between(m, v.Commit, v.At), v.Commit
-	case g.spec.Commit != scenarios.CommitAfterProcessing:
+	case g.spec.Commit != scenario.CommitAfterProcessing:
 		return 0, since // each poll is committed by itself
 	case m.busy:
 		return m.done, since

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -42,7 +42,7 @@ func (x *incident) meets(b *breakage, c *cluster) bool {
 		if ends := earlier.inSync(); ends != sim.Never && b.at >= ends.Add(settles) {
 			continue
 		}
-		if earlier.fault == b.fault && b.fault.Kind == scenarios.RollingRestart && earlier.copies <= b.fault.Pause {
+		if earlier.fault == b.fault && b.fault.Kind == scenario.RollingRestart && earlier.copies <= b.fault.Pause {
 			continue // a rolling restart waits for each broker to run again, and this one catches up during the pause
 		}
 		for _, e := range earlier.brokers {
@@ -149,19 +149,19 @@ func classOf(marks, first []int, apart bool) impact.Class {
 
 // faults returns the incident as the batch model simulates it for the partitions from first to end-1. A broker
 // that recovers its logs or catches up is not in sync, so it counts as down until then.
-func (x *incident) faults(numbers []int, first, end int32) (faults []scenarios.Fault, brokers int) {
+func (x *incident) faults(numbers []int, first, end int32) (faults []scenario.Fault, brokers int) {
 	latest := make([][]int, len(x.breakages)) // by breakage: the latest fault on each of its brokers
 	add := func(i, n int) {
 		for range n {
 			brokers++
 			latest[i] = append(latest[i], len(faults))
-			faults = append(faults, x.faultOf(i, x.breakages[i].kind, scenarios.Target{Kind: scenarios.TargetBroker, Node: brokers}, first, end))
+			faults = append(faults, x.faultOf(i, x.breakages[i].kind, scenario.Target{Kind: scenario.TargetBroker, Node: brokers}, first, end))
 		}
 	}
 	for i := range x.breakages {
 		add(i, numbers[i])
 		for _, v := range x.breakages[i].voters {
-			faults = append(faults, x.faultOf(i, scenarios.ControllerCrash, scenarios.Target{Kind: scenarios.TargetController, Node: v}, 0, 0))
+			faults = append(faults, x.faultOf(i, scenario.ControllerCrash, scenario.Target{Kind: scenario.TargetController, Node: v}, 0, 0))
 		}
 	}
 	// Of many that break alike, the others are there for clients that ask any broker and find a dead one.
@@ -199,16 +199,16 @@ func (x *incident) brokerCount() (n int) {
 
 // extend merges a second fault of a broker into the first if the broker has not rejoined the ISR by
 // then, and reports whether it did.
-func extend(first, second *scenarios.Fault) bool {
-	if first.Duration != scenarios.Forever && second.At > first.At+first.Duration {
+func extend(first, second *scenario.Fault) bool {
+	if first.Duration != scenario.Forever && second.At > first.At+first.Duration {
 		return false
 	}
-	if second.Duration == scenarios.Forever {
-		first.Duration = scenarios.Forever
+	if second.Duration == scenario.Forever {
+		first.Duration = scenario.Forever
 	} else {
 		first.Duration = max(first.Duration, second.At+second.Duration-first.At)
 	}
-	if second.Kind == scenarios.DiskLoss {
+	if second.Kind == scenario.DiskLoss {
 		first.Kind = second.Kind
 	}
 	return true
@@ -261,7 +261,7 @@ func (d *day) resampleOffline(x *incident, topic *impact.Incident, numbers []int
 		return nil
 	}
 	p := x.slowest(&d.cluster, partitions)
-	if own.Faults, _ = x.faults(numbers, p, p+1); slices.EqualFunc(own.Faults, topic.Faults, func(a, b scenarios.Fault) bool { return a.Duration == b.Duration }) {
+	if own.Faults, _ = x.faults(numbers, p, p+1); slices.EqualFunc(own.Faults, topic.Faults, func(a, b scenario.Fault) bool { return a.Duration == b.Duration }) {
 		return nil
 	}
 	sooner, err := d.market.Outcomes(d.ctx, own, draw)
@@ -283,15 +283,15 @@ func (x *incident) rack(c *cluster) string {
 }
 
 // faultOf is what breakage i does to one node. A lost rack is lost machines.
-func (x *incident) faultOf(i int, kind scenarios.FaultKind, target scenarios.Target, first, end int32) scenarios.Fault {
-	if kind == scenarios.RackLoss {
-		kind = scenarios.MachineLoss
+func (x *incident) faultOf(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
+	if kind == scenario.RackLoss {
+		kind = scenario.MachineLoss
 	}
 	b := &x.breakages[i]
 	f := *b.fault
 	f.Drawn, f.Move = false, nil // it costs the same
 	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.breakages[0].at), b.lacksIn(first, end), 0, target
-	if kind == scenarios.ControllerCrash { // a controller does not wait for the logs of its broker
+	if kind == scenario.ControllerCrash { // a controller does not wait for the logs of its broker
 		f.Duration = b.away
 	}
 	return f

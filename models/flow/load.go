@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A meanLoad is what the brokers of a cluster carry, on average over them.
 type meanLoad struct {
-	machine *scenarios.Hardware
+	machine *scenario.Hardware
 	brokers []kafka.BrokerID
 	parts   []loadPart
 	rereads []surge // from their disks, which take the place of the oldest pages in memory as writes do

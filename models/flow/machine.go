@@ -8,13 +8,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A machine is a broker's, and what it has done.
 type machine struct {
-	is      *scenarios.Hardware
+	is      *scenario.Hardware
 	credit  credit
 	seconds float64
 	worked  [4]float64 // of them, by resource

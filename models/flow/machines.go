@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -178,7 +178,7 @@ func (t *traffic) times(n float64) *traffic {
 }
 
 // onDisk is what a disk has to do for a traffic, in bytes written.
-func (t *traffic) onDisk(h *scenarios.Hardware) float64 {
+func (t *traffic) onDisk(h *scenario.Hardware) float64 {
 	return t.written + t.read*float64(h.DiskWrite)/float64(h.DiskRead)
 }
 

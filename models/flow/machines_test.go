@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Each of six brokers takes 20 MB/s: 40,000 records a second of 1 KB, three times.
@@ -40,7 +40,7 @@ func TestWhoReturnsCopies(t *testing.T) {
 	}{
 		{"one broker", breakage{away: 10 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.config.num.replica.fetchers", "8"}, (12100 - 7900) * time.Second / 80, false},
 		{"after half an hour with 10 GiB of memory", breakage{away: 30 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.hardware.page_cache", "10 GiB"}, (36100 - 1600) * time.Second / 80, true},
-		{"one without its disks, after three hours", breakage{kind: scenarios.DiskLoss, away: time.Hour, brokers: []kafka.BrokerID{2}}, nil, (216100 - 7900) * time.Second / 80, true},
+		{"one without its disks, after three hours", breakage{kind: scenario.DiskLoss, away: time.Hour, brokers: []kafka.BrokerID{2}}, nil, (216100 - 7900) * time.Second / 80, true},
 		{"a moment", breakage{away: 2 * time.Second, brokers: []kafka.BrokerID{2}}, []string{"producers.p.rate", "100/s"}, 0, false},
 		// Of three brokers the last one sends the 2 x 40 MB/s that the others missed. Its network has 200 MB/s,
 		// less 40 for consumers and 80 for new records.
@@ -139,7 +139,7 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 func TestALostRackTakesAllItsBrokers(t *testing.T) {
 	t.Parallel()
 	d := machinesOf(t, sixMachines)
-	lost := breakage{kind: scenarios.RackLoss, away: time.Minute, brokers: []kafka.BrokerID{1, 4}, fault: new(scenarios.Fault)}
+	lost := breakage{kind: scenario.RackLoss, away: time.Minute, brokers: []kafka.BrokerID{1, 4}, fault: new(scenario.Fault)}
 	x := incident{[]breakage{lost}}
 	_, numbers := x.classes(&d.cluster)
 	if faults, brokers := x.faults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {

@@ -5,7 +5,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -39,24 +39,24 @@ const (
 
 // expectFaults notes the faults of a scenario that hit members of the group. Which members it
 // will have is open where an autoscaler decides.
-func (g *readers) expectFaults(spec *scenarios.Spec, group int) {
+func (g *readers) expectFaults(spec *scenario.Spec, group int) {
 	g.faults = spec.Faults
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		switch begins, _ := changesOf(f.Kind); {
-		case f.Kind == scenarios.NodeLoss && f.Target.Group == group:
+		case f.Kind == scenario.NodeLoss && f.Target.Group == group:
 			g.expect(memberFault{at: sim.Time(f.At), what: nodeIsLost, fault: i})
 		case begins == 0:
-		case f.Target.HasClientsOf(g.spec.Cluster), f.Target.Kind == scenarios.TargetMember && f.Target.Group == group && f.Target.Node == 0:
+		case f.Target.HasClientsOf(g.spec.Cluster), f.Target.Kind == scenario.TargetMember && f.Target.Group == group && f.Target.Node == 0:
 			g.expect(memberFault{at: sim.Time(f.At), what: allMembers, fault: i})
-		case f.Target.Kind == scenarios.TargetMember && f.Target.Group == group:
+		case f.Target.Kind == scenario.TargetMember && f.Target.Group == group:
 			g.expectFault(f, int32(f.Target.Node-1), sim.Time(f.At))
 		}
 	}
 }
 
 // expectFault notes how a fault begins and ends for a member, and returns when it has ended.
-func (g *readers) expectFault(f *scenarios.Fault, member int32, at sim.Time) sim.Time {
+func (g *readers) expectFault(f *scenario.Fault, member int32, at sim.Time) sim.Time {
 	begins, ends := changesOf(f.Kind)
 	g.expect(memberFault{at: at, member: member, what: begins, factor: f.Factor})
 	moves := ends == memberStarts && g.spec.MovesTasks()
@@ -64,7 +64,7 @@ func (g *readers) expectFault(f *scenarios.Fault, member int32, at sim.Time) sim
 		g.tasks = g.spec.TasksReturn(f, at.Sub(0), g.tasks)
 		g.expect(memberFault{at: sim.Time(g.tasks), member: member, what: ends})
 	}
-	if f.Duration == scenarios.Forever {
+	if f.Duration == scenario.Forever {
 		return at
 	}
 	back := at.Add(f.Duration)
@@ -79,11 +79,11 @@ func (g *readers) expectFault(f *scenarios.Fault, member int32, at sim.Time) sim
 
 // hitAll lets a fault happen to all members that the group has, one pod after the other if it is a
 // rolling one.
-func (g *readers) hitAll(f *scenarios.Fault) {
+func (g *readers) hitAll(f *scenario.Fault) {
 	at := g.now
 	for i := range g.wanted() {
 		back := g.expectFault(f, int32(i), at)
-		if f.Kind == scenarios.RollingRestart && g.spec.PodOf(i+1) != g.spec.PodOf(i) {
+		if f.Kind == scenario.RollingRestart && g.spec.PodOf(i+1) != g.spec.PodOf(i) {
 			at = back.Add(f.Pause)
 		}
 	}
@@ -96,15 +96,15 @@ func (g *readers) expect(f memberFault) {
 }
 
 // changesOf is how a fault begins and ends for the members that it hits; 0: it hits none.
-func changesOf(kind scenarios.FaultKind) (begins, ends memberChange) {
+func changesOf(kind scenario.FaultKind) (begins, ends memberChange) {
 	switch kind { //nolint:exhaustive // the others do not happen to members
-	case scenarios.ConsumerCrash:
+	case scenario.ConsumerCrash:
 		return memberDies, memberStarts
-	case scenarios.ConsumerStop, scenarios.RollingRestart:
+	case scenario.ConsumerStop, scenario.RollingRestart:
 		return memberLeaves, memberStarts
-	case scenarios.ConsumerPause:
+	case scenario.ConsumerPause:
 		return memberFreezes, memberThaws
-	case scenarios.SlowDownstream:
+	case scenario.SlowDownstream:
 		return memberSlows, memberRecovers
 	}
 	return 0, 0

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -28,7 +28,7 @@ func (d *day) blockReading(group int) {
 		return
 	}
 	spec := *d.spec.Groups[group].Writer
-	spec.Config.DeliveryTimeout = scenarios.Forever
+	spec.Config.DeliveryTimeout = scenario.Forever
 	w := writer{spec: &spec}
 	for i := range d.streams {
 		if s := &d.streams[i]; s.router == group {
@@ -93,7 +93,7 @@ func (d *day) failTasks(group int) {
 }
 
 // tooLarge is which share of a stream's records its writer's client or the topic refuses.
-func (d *day) tooLarge(w *scenarios.Producer, s *stream) float64 {
+func (d *day) tooLarge(w *scenario.Producer, s *stream) float64 {
 	sizes := workload.NewSizes(d.spec.Producers[s.producer].RecordSize)
 	refused := func(size int) bool {
 		return producer.Refuses(w.Client, &w.Config, unit.Bytes(size)) || d.spec.Topics[s.topic].Refuses(w, unit.Bytes(size))

@@ -7,14 +7,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A job is a reassignment, or the catch-up of brokers that return after a fault.
 type job struct {
-	fault    *scenarios.Fault // the reassignment or replacement; nil for brokers that return by themselves
-	task     int              // index in Operations.Moves, if there is a fault
+	fault    *scenario.Fault // the reassignment or replacement; nil for brokers that return by themselves
+	task     int             // index in Operations.Moves, if there is a fault
 	at       sim.Time
 	returns  *breakage // nil for a reassignment
 	transits []transit // in the order of partitions
@@ -25,7 +25,7 @@ type job struct {
 
 // isThrottled reports whether the job has a replication throttle.
 func (j *job) isThrottled() bool {
-	return j.fault != nil && j.fault.Move.Throttle != scenarios.Unthrottled
+	return j.fault != nil && j.fault.Move.Throttle != scenario.Unthrottled
 }
 
 // A transit is a partition that is copied to some brokers.
@@ -116,7 +116,7 @@ func (d *day) reassignments(which int) (jobs []job) {
 		topics[p], _ = c.topicOf(int32(p))
 		placed[p] = renumbered(c.placed[p], -before)
 	}
-	for _, r := range scenarios.Reassignments(d.spec, which, placed, topics) {
+	for _, r := range scenario.Reassignments(d.spec, which, placed, topics) {
 		j := job{fault: &d.spec.Faults[r.Fault], at: sim.Time(d.spec.Faults[r.Fault].At)}
 		for p, to := range r.To {
 			if to != nil {
@@ -215,7 +215,7 @@ func (h *haulage) waits(job int) bool {
 // begin starts a job. The new replicas of a reassignment lack the whole log.
 func (h *haulage) begin(j *job) {
 	if j.returns != nil {
-		j.transits, j.returns.copies = h.missedBy(j), scenarios.Forever
+		j.transits, j.returns.copies = h.missedBy(j), scenario.Forever
 	}
 	j.begun, j.started, j.open = true, h.now, len(j.transits)
 	for i := range j.transits {

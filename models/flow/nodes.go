@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/nodes"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -82,7 +82,7 @@ func (g *readers) happenToNode(f *memberFault) bool {
 
 // turns are the groups in the order in which they go through the day. Those that share their nodes take what the
 // others leave, so they do it together; no other group reads what they write.
-func turns(spec *scenarios.Spec, order []int) (all [][]int) {
+func turns(spec *scenario.Spec, order []int) (all [][]int) {
 	var pools [][]int
 	for _, g := range order {
 		if !spec.SharesNodes(g) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -19,17 +19,17 @@ type pace struct {
 	commit  time.Duration
 	commits float64 // seconds of a commit on a record
 
-	calls   float64      // seconds for which a member waits for services with a record, now
+	calls   float64          // seconds for which a member waits for services with a record, now
 	called  []timelapse.Pace // from now on; nil: it calls none
-	callers float64      // members that can at a time
+	callers float64          // members that can at a time
 }
 
-func paceOf(group *scenarios.Group, link time.Duration) pace {
+func paceOf(group *scenario.Group, link time.Duration) pace {
 	p := pace{
 		work: group.Processing.Time.Seconds(), threads: float64(max(1, group.Processing.Threads)),
 		client: host.CostOf(group.Client).Consume.Seconds(), poll: float64(max(1, group.Config.MaxPollRecords)),
 	}
-	if group.Commit == scenarios.CommitAfterEachPoll {
+	if group.Commit == scenario.CommitAfterEachPoll {
 		p.commit = 4 * link // there and back, while the coordinator's followers fetch it
 	}
 	p.commits = p.commit.Seconds() / p.poll

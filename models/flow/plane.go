@@ -3,11 +3,11 @@ package flow
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/services/timelapse"
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -17,7 +17,7 @@ type Plane struct{ plan plan }
 
 // A plan is what all replications share.
 type plan struct {
-	spec       *scenarios.Spec
+	spec       *scenario.Spec
 	streams    []stream
 	byTopic    [][]int      // places of the streams into a topic
 	order      []int        // of the groups, each behind those that forward to it
@@ -31,17 +31,17 @@ type plan struct {
 	past       time.Duration   // for how long the clusters had been there before the start
 	age        time.Duration   // the start is a random instant of so long a life of the clusters; 0 if it is their beginning
 	links      []time.Duration // by cluster: a message's way between a client and a broker, with its handling
-	services   *timelapse.Plan     // nil: there are none
+	services   *timelapse.Plan // nil: there are none
 }
 
 // gridPoints is about how many points the time lines of a load have.
 const gridPoints = 288
 
 // New prepares a scenario.
-func New(spec *scenarios.Spec) *Plane { return Sharing(spec, new(workload.Shares)) }
+func New(spec *scenario.Spec) *Plane { return Sharing(spec, new(workload.Shares)) }
 
 // Sharing is the same for who prepares many with the same keys.
-func Sharing(spec *scenarios.Spec, keyed *workload.Shares) *Plane {
+func Sharing(spec *scenario.Spec, keyed *workload.Shares) *Plane {
 	p := &Plane{plan{spec: spec, keyed: keyed, places: tally.NewLines(spec)}}
 	step := max((spec.Duration/gridPoints + time.Second - 1).Truncate(time.Second), time.Second)
 	p.plan.grid = result.Grid{Step: step, Count: result.MostInstants(spec, step)}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -151,7 +151,7 @@ func (p *plan) streamsWhere(is func(*stream) bool) (found []int) {
 }
 
 // writes are the claims of a producer on what it writes.
-func (p *plan) writes(x *scenarios.Producer, its func(*stream) bool) []claim {
+func (p *plan) writes(x *scenario.Producer, its func(*stream) bool) []claim {
 	return p.claims(&x.Config.Quota, "producer_byte_rate", x.Config.Quota.Produce, habit{
 		streams: p.streamsWhere(its), cluster: p.spec.Topics[x.Topic].Cluster, evenly: x.Keys.Count == 0 && x.Config.AdaptivePartitioner,
 		each: x.Config.BatchSize, request: x.Config.MaxRequestSize, readers: 1,
@@ -176,7 +176,7 @@ func (p *plan) reads(group int) (all []claim) {
 
 // claims are those of a client on its bytes and on the time of threads. Requests that are held back grow to their
 // full size, so that time limits bytes too.
-func (p *plan) claims(q *scenarios.Quota, name string, bytes unit.ByteRate, h habit) (all []claim) {
+func (p *plan) claims(q *scenario.Quota, name string, bytes unit.ByteRate, h habit) (all []claim) {
 	busiest, partitions := p.busiest(&h)
 	if busiest == 0 {
 		return nil

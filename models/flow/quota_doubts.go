@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // requestQuota is Kafka's name of the limit on the time of threads.
@@ -21,7 +21,7 @@ func (p *plan) doubtQuota(who string, claims []claim) {
 			rate := s.highest(0, s.curve.End())
 			peak, requests = peak+rate, requests+p.requests(s, rate, brokers)
 		}
-		breaks := slices.ContainsFunc(p.spec.Faults, func(f scenarios.Fault) bool { return hitsBrokers(f.Kind) && f.Target.Kind != scenarios.TargetMember })
+		breaks := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return hitsBrokers(f.Kind) && f.Target.Kind != scenario.TargetMember })
 		switch busy := requests * host.ThreadTime(cluster.Brokers[0].Hardware, 0).Seconds(); {
 		case c.limit.name == requestQuota && 100*busy > c.percent:
 			p.doubts = append(p.doubts, who+" is throttled by request_percentage at its peak until its requests are larger: what that adds to latency and lag a day does not count; simulate a few minutes with --plane batch")

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -27,7 +27,7 @@ func (p *plan) holdUp(producer int, a *allowance) {
 	w := &p.writers[producer]
 	loadEnds, last := p.ends()
 	h := &holdup{offers: w.curve}
-	taken := scenarios.Curve{Shape: scenarios.StepRate, Weekend: 1}
+	taken := scenario.Curve{Shape: scenario.StepRate, Weekend: 1}
 	fine := max(2*shortest, p.spec.Duration/(24*60*60)) // a second of a day
 	at := sim.Time(0)
 	for at < loadEnds || at < last && h.waits > 0 {
@@ -44,7 +44,7 @@ func (p *plan) holdUp(producer int, a *allowance) {
 		}
 		rate := unit.Rate(offered / next.Sub(at).Seconds())
 		if n := len(taken.Points); n == 0 || taken.Points[n-1].Rate != rate {
-			taken.Points = append(taken.Points, scenarios.RatePoint{At: time.Duration(at), Rate: rate})
+			taken.Points = append(taken.Points, scenario.RatePoint{At: time.Duration(at), Rate: rate})
 		}
 		at = next
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -32,7 +33,7 @@ faults:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if lacking := spec.UnsupportedBy(scenarios.FlowPlane); len(lacking) > 0 {
+	if lacking := spec.UnsupportedBy(scenario.FlowPlane); len(lacking) > 0 {
 		t.Fatal(lacking)
 	}
 	const number = 2 // in which brokers crash seven times

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -15,7 +15,7 @@ import (
 // While nothing is amiss it goes from one event to the next; else it steps, in steps that
 // are short beside the age of what waits.
 type readers struct {
-	spec    *scenarios.Group
+	spec    *scenario.Group
 	streams []reading
 	parts   []readPart
 	members []reader
@@ -46,7 +46,7 @@ type readers struct {
 	ends    []readEnd // by stream
 	state   *keeper   // nil: it keeps none
 	logs    []logStart
-	faults  []scenarios.Fault
+	faults  []scenario.Fault
 	coming  []memberFault // in the order of time
 	idle    float64       // the chance that a member waits for records when it is frozen
 	tasks   time.Duration // when those of lost workers of Kafka Connect start again
@@ -104,7 +104,7 @@ type reader struct {
 }
 
 // newReaders returns a group whose members are all there and have nothing to catch up on.
-func newReaders(spec *scenarios.Spec, group int, streams []stream, link time.Duration, seed uint64) *readers {
+func newReaders(spec *scenario.Spec, group int, streams []stream, link time.Duration, seed uint64) *readers {
 	config := &spec.Groups[group]
 	g := &readers{spec: config, least: spec.Duration / mostSteps}
 	topics := make([]groups.TopicPartitions, 0, len(config.Topics))

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -21,27 +22,27 @@ consumers: [{group: g, topics: [t], members: 4, processing: {time: 1 ms}, client
 `
 
 // specOf is a scenario that a day can run, with pairs of a path and a value.
-func specOf(t *testing.T, text string, sets ...string) *scenarios.Spec {
+func specOf(t *testing.T, text string, sets ...string) *scenario.Spec {
 	t.Helper()
-	var overrides []scenarios.Override
+	var overrides []scenario.Override
 	for i := 0; i < len(sets); i += 2 {
-		overrides = append(overrides, scenarios.Override{Path: sets[i], Value: sets[i+1]})
+		overrides = append(overrides, scenario.Override{Path: sets[i], Value: sets[i+1]})
 	}
 	spec, problems := scenarios.Parse("hour.yaml", []byte(text), overrides)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if lacking := spec.UnsupportedBy(scenarios.FlowPlane); len(lacking) > 0 {
+	if lacking := spec.UnsupportedBy(scenario.FlowPlane); len(lacking) > 0 {
 		t.Fatal(lacking)
 	}
 	return spec
 }
 
 // live is the day of a scenario's group, whose brokers have no trouble.
-func live(spec *scenarios.Spec) *readers { return liveOf(spec, 1) }
+func live(spec *scenario.Spec) *readers { return liveOf(spec, 1) }
 
 // liveOf is that with a seed.
-func liveOf(spec *scenarios.Spec, seed uint64) *readers {
+func liveOf(spec *scenario.Spec, seed uint64) *readers {
 	p := New(spec)
 	g := newReaders(spec, 0, p.plan.streams, p.plan.links[0], seed)
 	g.seen.begin(&p.plan, 0)
@@ -170,7 +171,7 @@ consumers: [{group: g, topics: [t], members: 1, processing: {time: 0 s}, client:
 func TestRackOfControllersAlone(t *testing.T) {
 	t.Parallel()
 	spec, problems := scenarios.Parse("hour.yaml", []byte(hour+"faults: [{at: 10 min, kind: rack_loss, target: rack w, duration: 4 min}]\n"),
-		[]scenarios.Override{{Path: "cluster", Value: "{brokers: 4, racks: [a, b], controllers: [{rack: a}, {rack: b}, {rack: w}]}"}})
+		[]scenario.Override{{Path: "cluster", Value: "{brokers: 4, racks: [a, b], controllers: [{rack: a}, {rack: b}, {rack: w}]}"}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -185,7 +186,7 @@ func TestRackOfControllersAlone(t *testing.T) {
 func TestRestartOneAfterTheOther(t *testing.T) {
 	t.Parallel()
 	spec, problems := scenarios.Parse("hour.yaml", []byte(hour+"faults: [{at: 10 min, kind: rolling_restart, target: members of g, duration: 4 s, pause: 5 s}]\n"),
-		[]scenarios.Override{{Path: "consumers.g.startup", Value: "20 s"}})
+		[]scenario.Override{{Path: "consumers.g.startup", Value: "20 s"}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -16,7 +16,7 @@ import (
 // was one. Kafka deletes the clean-shutdown marker when it begins to load its logs, so the next start
 // recovers again even after an orderly stop (docs/kafka.md A.11).
 func interruptRecovery(earlier []breakage, b *breakage) (interrupted bool) {
-	if b.kind == scenarios.BrokerPause {
+	if b.kind == scenario.BrokerPause {
 		return false
 	}
 	for i := range earlier {
@@ -36,9 +36,9 @@ func (b *breakage) hitsAnyOf(brokers []kafka.BrokerID) bool {
 // withRecovery appends a breakage with the time that its brokers need for log recovery, on average.
 // Sampled incidents run on logs that are nearly empty, so they do not contain it.
 func (d *day) withRecovery(all []breakage, b breakage) []breakage {
-	lostCache := b.kind == scenarios.MachineLoss || b.kind == scenarios.RackLoss
-	unclean := interruptRecovery(all, &b) || lostCache || b.kind == scenarios.BrokerCrash
-	if !unclean || b.losesLogs() || b.away == scenarios.Forever {
+	lostCache := b.kind == scenario.MachineLoss || b.kind == scenario.RackLoss
+	unclean := interruptRecovery(all, &b) || lostCache || b.kind == scenario.BrokerCrash
+	if !unclean || b.losesLogs() || b.away == scenario.Forever {
 		return append(all, b)
 	}
 	c, active := &d.cluster, d.activeSegments(b.at.Add(-b.stale))

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -13,14 +13,14 @@ import (
 // it is behind. Partitions with as many records have logs alike; where keys make them
 // differ, the mean partition stands for them.
 type logStart struct {
-	config *scenarios.TopicConfig
+	config *scenario.TopicConfig
 	checks time.Duration // between two looks at old segments
 	phase  sim.Time      // since the last look when the day begins: brokers look from their own starts on
 	begins sim.Time      // everything that was generated before is deleted
 }
 
 // newLogs are the logs of the group's topics, which begin with the day.
-func (g *readers) newLogs(spec *scenarios.Spec, seed uint64) []logStart {
+func (g *readers) newLogs(spec *scenario.Spec, seed uint64) []logStart {
 	logs := make([]logStart, 0, len(g.spec.Topics))
 	checks := spec.Clusters[g.spec.Cluster].Config.RetentionCheckInterval
 	for _, t := range g.spec.Topics {
@@ -49,7 +49,7 @@ func (g *readers) retain(from, to sim.Time) {
 		}
 		for {
 			end := g.segmentEnd(topic, l.begins, to)
-			large := l.config.RetentionBytes != scenarios.Unbounded && g.bytes(topic, end, to) >= float64(l.config.RetentionBytes)
+			large := l.config.RetentionBytes != scenario.Unbounded && g.bytes(topic, end, to) >= float64(l.config.RetentionBytes)
 			if !large && !g.expired(topic, l.begins, end, to) {
 				break
 			}
@@ -68,7 +68,7 @@ func (g *readers) retain(from, to sim.Time) {
 func (g *readers) expired(topic int, begins, end, now sim.Time) bool {
 	limit := g.logs[topic].config.RetentionTime
 	switch {
-	case limit == scenarios.Forever:
+	case limit == scenario.Forever:
 		return false
 	case end < now:
 		return now.Sub(end) > limit
@@ -113,7 +113,7 @@ func (g *readers) segmentEnd(topic int, begins, now sim.Time) sim.Time {
 // deleteBefore takes away what a topic's readers had still to read. They go on behind it, or
 // behind all that is there: a Java client with auto.offset.reset=latest (kafka.md B.3, position lost).
 func (g *readers) deleteBefore(topic int, begins sim.Time) {
-	jumps := g.spec.Client == scenarios.Java && !g.spec.Config.ResetEarliest
+	jumps := g.spec.Client == scenario.Java && !g.spec.Config.ResetEarliest
 	g.apart = true
 	for _, i := range g.busy {
 		m := &g.members[i]

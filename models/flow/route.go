@@ -3,7 +3,7 @@ package flow
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -14,10 +14,10 @@ type leg struct {
 }
 
 // legsOf are the legs of a topic's records while clusters are evacuated.
-func legsOf(spec *scenarios.Spec, producer, topic int) []leg {
+func legsOf(spec *scenario.Spec, producer, topic int) []leg {
 	cuts := []sim.Time{0, sim.Time(spec.Duration)}
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; f.Kind == scenarios.Evacuation {
+		if f := &spec.Faults[i]; f.Kind == scenario.Evacuation {
 			cuts = append(cuts, min(sim.Time(f.At), cuts[1]), min(sim.Time(f.At).Add(f.Duration), cuts[1]))
 		}
 	}
@@ -37,12 +37,12 @@ func legsOf(spec *scenarios.Spec, producer, topic int) []leg {
 
 // goesTo is the topic that a producer's records go to at a time. Where a refuge is evacuated
 // too, they go on from there.
-func goesTo(spec *scenarios.Spec, p *scenarios.Producer, topic int, at sim.Time) int {
+func goesTo(spec *scenario.Spec, p *scenario.Producer, topic int, at sim.Time) int {
 	for range spec.Clusters {
 		next := -1
 		for i := range spec.Faults {
 			f := &spec.Faults[i]
-			if f.Kind == scenarios.Evacuation && f.Target.Cluster == spec.Topics[topic].Cluster && sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) {
+			if f.Kind == scenario.Evacuation && f.Target.Cluster == spec.Topics[topic].Cluster && sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) {
 				next = spec.Refuge(p, topic, f.To)
 			}
 		}

@@ -3,8 +3,8 @@ package flow
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -26,7 +26,7 @@ type scaling struct {
 }
 
 // newScaling returns the autoscaler of a group; nil: it has none.
-func newScaling(config *scenarios.Group, streams, partitions int, seed uint64) *scaling {
+func newScaling(config *scenario.Group, streams, partitions int, seed uint64) *scaling {
 	if config.Autoscaler == nil {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // swinging is an hour in which a group's load rises to ten times what one member can do and
@@ -30,7 +31,7 @@ func BenchmarkAutoscaler(b *testing.B) {
 		{"target", "{kind: target_tracking, metric: records_per_second, target: 5000/s, min: 48, max: 49}"},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			spec, problems := scenarios.Parse("swinging.yaml", []byte(swinging), []scenarios.Override{
+			spec, problems := scenarios.Parse("swinging.yaml", []byte(swinging), []scenario.Override{
 				{Path: "consumers.g.autoscaler", Value: c.autoscaler}, {Path: "duration", Value: "24 h"}, {Path: "topics.t.partitions", Value: "1000"},
 			})
 			if len(problems) > 0 {

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -108,11 +108,11 @@ func (s *scraper) finish(d *day, watches []watch) {
 // fenced is for how long controllers have fenced the brokers of a breakage.
 func (d *day) fenced(b *breakage) span {
 	x := span{b.at, b.recovered()}
-	if b.kind != scenarios.BrokerStop {
+	if b.kind != scenario.BrokerStop {
 		cluster := d.cluster.clusterOf(b.brokers[0])
 		x.from = d.nextQuorum(cluster, b.at.Add(d.spec.Clusters[cluster].Config.SessionTimeout))
 	}
-	if b.kind != scenarios.BrokerPause && x.to != sim.Never {
+	if b.kind != scenario.BrokerPause && x.to != sim.Never {
 		x.to = x.to.Add(d.cluster.nodes[b.brokers[0]-1].Hardware.CleanLoad.Median)
 	}
 	return x
@@ -164,10 +164,10 @@ func (s *scraper) nodes(d *day) {
 			}
 			out := d.fenced(x)
 			away, fenced, starts = append(away, span{x.at, x.ends()}), append(fenced, out), append(starts, span{x.ends(), out.to})
-			if x.kind != scenarios.BrokerPause {
+			if x.kind != scenario.BrokerPause {
 				restarts = append(restarts, x.ends())
 			}
-			if x.kind == scenarios.BrokerPause || x.kind == scenarios.MachineLoss || x.kind == scenarios.RackLoss {
+			if x.kind == scenario.BrokerPause || x.kind == scenario.MachineLoss || x.kind == scenario.RackLoss {
 				stalls = append(stalls, scrape.Stall{From: time.Duration(x.at), To: time.Duration(x.ends()), Fenced: time.Duration(out.from)})
 			}
 		}

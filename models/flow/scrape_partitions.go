@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -175,7 +175,7 @@ func (h *history) inSync(at sim.Time) float64 {
 // which its leader does not append the records of a producer that does not use acks=all. With an ISR
 // below min.insync.replicas, the high watermark stops but the leader still appends such records.
 func (h *history) stalls(topic int) (uncommitted, unappended func(*stream) []span) {
-	hasAcksAll := slices.ContainsFunc(h.byTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenarios.AcksAll })
+	hasAcksAll := slices.ContainsFunc(h.byTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenario.AcksAll })
 	var highWatermark, acksAll, others []span
 	for i := range h.blows {
 		b := &h.blows[i]
@@ -188,7 +188,7 @@ func (h *history) stalls(topic int) (uncommitted, unappended func(*stream) []spa
 		others = append(others, writes)
 	}
 	return func(*stream) []span { return highWatermark }, func(s *stream) []span {
-		if s.config.Acks == scenarios.AcksAll {
+		if s.config.Acks == scenario.AcksAll {
 			return acksAll
 		}
 		return others

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -31,7 +31,7 @@ func (d *day) markRecovering() {
 	end, _ := d.ends()
 	for i := range d.broken {
 		b := &d.broken[i]
-		if b.away == scenarios.Forever || b.at >= end || b.lacks() <= end.Sub(b.at) {
+		if b.away == scenario.Forever || b.at >= end || b.lacks() <= end.Sub(b.at) {
 			continue
 		}
 		returns := func(x kafka.BrokerID) bool { return slices.Contains(b.brokers, x) && !d.staysDown(x, end) }
@@ -49,7 +49,7 @@ func (d *day) markRecovering() {
 // staysDown reports whether a broker has gone down permanently before a time.
 func (d *day) staysDown(broker kafka.BrokerID, before sim.Time) bool {
 	return slices.ContainsFunc(d.broken, func(b breakage) bool {
-		return b.away == scenarios.Forever && b.at < before && slices.Contains(b.brokers, broker)
+		return b.away == scenario.Forever && b.at < before && slices.Contains(b.brokers, broker)
 	})
 }
 

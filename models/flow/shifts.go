@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -44,9 +44,9 @@ func (c *cluster) host() {
 
 // replacement adds the breakage of a broker that gets an empty machine, or ends that of one which is gone. One that runs
 // is stopped in order. That its disk is lost matters where no other replica may have everything.
-func replacement(spec *scenarios.Spec, all []breakage, f *scenarios.Fault, broker kafka.BrokerID) []breakage {
+func replacement(spec *scenario.Spec, all []breakage, f *scenario.Fault, broker kafka.BrokerID) []breakage {
 	at := sim.Time(f.At)
-	b := breakage{at: at, kind: scenarios.BrokerStop, away: max(f.Move.Away, time.Second), brokers: []kafka.BrokerID{broker}, fault: f, replaced: f}
+	b := breakage{at: at, kind: scenario.BrokerStop, away: max(f.Move.Away, time.Second), brokers: []kafka.BrokerID{broker}, fault: f, replaced: f}
 	if i := downBy(all, broker, at); i >= 0 {
 		old := all[i]
 		b.at, b.kind, b.away, b.voters = old.at, old.kind, b.away+at.Sub(old.at), old.voters
@@ -54,9 +54,9 @@ func replacement(spec *scenarios.Spec, all []breakage, f *scenarios.Fault, broke
 			all = slices.Delete(all, i, i+1)
 		}
 	}
-	alone := slices.ContainsFunc(spec.Topics, func(t scenarios.Topic) bool { return t.ReplicationFactor == 1 })
+	alone := slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return t.ReplicationFactor == 1 })
 	if alone || slices.ContainsFunc(all, func(x breakage) bool { return x.at <= at && at < x.ends() }) {
-		b.kind = scenarios.DiskLoss
+		b.kind = scenario.DiskLoss
 	}
 	return append(all, b)
 }
@@ -97,7 +97,7 @@ func (s *shift) gains() []kafka.BrokerID {
 func (d *day) changeLeaders(at sim.Time, class *hitClass) error {
 	d.cluster.at(at - 1)
 	t := &d.spec.Topics[class.topic]
-	x := incident{[]breakage{{at: at, kind: scenarios.BrokerStop, away: settles, brokers: d.cluster.placed[class.partitions[0]][:1], fault: &scenarios.Fault{Topic: -1}}}}
+	x := incident{[]breakage{{at: at, kind: scenario.BrokerStop, away: settles, brokers: d.cluster.placed[class.partitions[0]][:1], fault: &scenario.Fault{Topic: -1}}}}
 	d.risk(&x, class)
 	o, draw := impact.Outcome{Clean: 1}, d.draw()
 	if t.ReplicationFactor > t.EffectiveMinISR() {

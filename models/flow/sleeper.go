@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -76,11 +76,11 @@ func (g *readers) readsOn(member int32) time.Duration {
 // idle is the chance that a member of a group is waiting when it is frozen; 0 where that is without effect.
 func (d *day) idle(group int) (float64, error) {
 	g := &d.spec.Groups[group]
-	i := slices.IndexFunc(d.spec.Faults, func(f scenarios.Fault) bool {
-		hits := f.Target.Kind == scenarios.TargetClients || f.Target.Kind == scenarios.TargetMember && f.Target.Group == group
-		return f.Kind == scenarios.ConsumerPause && hits && f.Duration > g.Config.SessionTimeout
+	i := slices.IndexFunc(d.spec.Faults, func(f scenario.Fault) bool {
+		hits := f.Target.Kind == scenario.TargetClients || f.Target.Kind == scenario.TargetMember && f.Target.Group == group
+		return f.Kind == scenario.ConsumerPause && hits && f.Duration > g.Config.SessionTimeout
 	})
-	if i < 0 || g.Client != scenarios.Java {
+	if i < 0 || g.Client != scenario.Java {
 		return 0, nil
 	}
 	topic := g.Topics[0]

@@ -3,13 +3,13 @@ package flow
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // turns are the times in which a producer writes to its standby: from when nothing has been
 // acknowledged for so long, until its own topics have been well for so long.
-func (w *writer) turns(s *scenarios.Standby, loadEnds sim.Time) []span {
+func (w *writer) turns(s *scenario.Standby, loadEnds sim.Time) []span {
 	var turns []span
 	for _, x := range w.silences(loadEnds) {
 		if from := x.from.Add(s.After); from < x.to {
@@ -29,7 +29,7 @@ func (d *day) standStill() {
 		}
 		for _, y := range common([]span{{x.from, x.until}}, s.when) {
 			waited := x.to.Sub(y.from)
-			if limit := d.spec.Producers[s.producer].Config.DeliveryTimeout; limit != scenarios.Forever {
+			if limit := d.spec.Producers[s.producer].Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, y.to.Sub(y.from)+limit)
 			}
 			d.topics[s.topic].Stall = max(d.topics[s.topic].Stall, waited)
@@ -38,7 +38,7 @@ func (d *day) standStill() {
 }
 
 // wellFor is when no record has had to wait for as long as it takes to come back.
-func (w *writer) wellFor(s *scenarios.Standby, since sim.Time) sim.Time {
+func (w *writer) wellFor(s *scenario.Standby, since sim.Time) sim.Time {
 	for calm := false; !calm; {
 		calm = true
 		for _, x := range w.waits {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // All of the first cluster is down for 20 minutes: its writers have no answer, until they
@@ -61,7 +61,7 @@ func TestAStandbyTakesWhatIsNew(t *testing.T) {
 func TestWithoutAStandbyABlackoutIsLost(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	spec := runDay(t, blackout, scenarios.Override{Path: "producers.shop.standby.after", Value: "50 min"})
+	spec := runDay(t, blackout, scenario.Override{Path: "producers.shop.standby.after", Value: "50 min"})
 	lost := valueOf(t, spec, "records.lost.expired") + valueOf(t, spec, "records.lost.buffer")
 	about(t, "what is lost", lost, 18*60*1000, 0.05)
 }
@@ -70,7 +70,7 @@ func TestWithoutAStandbyABlackoutIsLost(t *testing.T) {
 func TestAnEvacuationMovesRates(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	day := runDay(t, twoRegions, scenarios.Override{Path: "faults", Value: "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"})
+	day := runDay(t, twoRegions, scenario.Override{Path: "faults", Value: "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"})
 	about(t, "what comes to the east", valueOf(t, day, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
 	about(t, "what comes to the west", valueOf(t, day, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
 	for _, lost := range []string{"records.lost.buffer", "records.lost.expired", "records.lost.acked", "records.in_flight_at_end"} {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -84,7 +84,7 @@ func (g *readers) commitInterval() time.Duration {
 	if g.spec.State != nil {
 		return g.spec.State.Checkpoint
 	}
-	if g.spec.Commit != scenarios.CommitAfterProcessing { // it commits each poll, whatever auto.commit.interval.ms is
+	if g.spec.Commit != scenario.CommitAfterProcessing { // it commits each poll, whatever auto.commit.interval.ms is
 		return leastCommit
 	}
 	return max(g.spec.Config.AutoCommitInterval, leastCommit)

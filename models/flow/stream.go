@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -19,13 +19,13 @@ type stream struct {
 	part            float64         // of the producer's records that go to this topic
 	shares          []float64       // of them by partition; nil: alike
 	partitions      int
-	config          *scenarios.ProducerConfig // of the clients that write it
-	size            unit.Bytes                // of a record on the wire, compressed as its producer does
-	holes           []span                    // of this replication, in which the writer drops what it is offered
-	moves           bool                      // its records do not always go this way, but
-	when            []span                    // then
-	sums            [2]sum                    // of its curve, the last that were asked for
-	older           int                       // of them
+	config          *scenario.ProducerConfig // of the clients that write it
+	size            unit.Bytes               // of a record on the wire, compressed as its producer does
+	holes           []span                   // of this replication, in which the writer drops what it is offered
+	moves           bool                     // its records do not always go this way, but
+	when            []span                   // then
+	sums            [2]sum                   // of its curve, the last that were asked for
+	older           int                      // of them
 }
 
 // A sum is how many records a curve has brought until a time.
@@ -49,7 +49,7 @@ func (p *plan) newStream(producer, topic int, part float64, curve *workload.Curv
 
 // compressedSize is the mean size of a producer's records after a client with this configuration
 // has compressed them.
-func compressedSize(p *scenarios.Producer, c *scenarios.ProducerConfig) unit.Bytes {
+func compressedSize(p *scenario.Producer, c *scenario.ProducerConfig) unit.Bytes {
 	return max(1, unit.Bytes(float64(p.RecordSize.Mean)*c.CompressionRatio))
 }
 

@@ -3,12 +3,12 @@ package flow
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // abortedShare is the share of a stream's records whose transactions time out. They load the brokers like any others.
-func (s *stream) abortedShare(spec *scenarios.Spec) float64 {
+func (s *stream) abortedShare(spec *scenario.Spec) float64 {
 	writer := &spec.Producers[s.producer]
 	if s.router != nobody {
 		writer = spec.Groups[s.router].Writer
@@ -17,7 +17,7 @@ func (s *stream) abortedShare(spec *scenarios.Spec) float64 {
 }
 
 // skippedBy is the share of a stream's records that a group never gets because it reads only committed transactions.
-func (s *stream) skippedBy(spec *scenarios.Spec, g *scenarios.Group) float64 {
+func (s *stream) skippedBy(spec *scenario.Spec, g *scenario.Group) float64 {
 	if !g.Config.ReadCommitted {
 		return 0
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -114,7 +114,7 @@ func (s *taskStores) assign(now sim.Time, roster *groups.Roster) *groups.Plan {
 	if s.probeAt = sim.Never; probe && group.Config.ProbingInterval < sim.Never.Sub(now) {
 		s.probeAt = now.Add(group.Config.ProbingInterval)
 	}
-	return group.Plan(roster, tasks, s.g.spec.Protocol == scenarios.Cooperative)
+	return group.Plan(roster, tasks, s.g.spec.Protocol == scenario.Cooperative)
 }
 
 // place gives the stores of a task their new roles.

@@ -6,18 +6,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A writer is the day of one producer's clients for one cluster. They are alike.
 type writer struct {
-	spec     *scenarios.Producer
+	spec     *scenario.Producer
 	producer int
 	cluster  int
 	curve    *workload.Curve // what the producer offers, as far as its quota lets it
@@ -122,7 +122,7 @@ func (x wait) before(end sim.Time) wait {
 // gets in.
 func (w *writer) expired(x *wait, full span) float64 {
 	limit := w.spec.Config.DeliveryTimeout
-	if limit == scenarios.Forever || x.to.Sub(x.from) <= limit {
+	if limit == scenario.Forever || x.to.Sub(x.from) <= limit {
 		return 0
 	}
 	until := min(x.until, x.to.Add(-limit))
@@ -142,7 +142,7 @@ func (w *writer) expired(x *wait, full span) float64 {
 // limit loses nothing. Records that expire make room for as many, which are there when the wait ends.
 func (w *writer) overflow(waits []wait, loadEnds sim.Time) span {
 	full := w.fills(waits, loadEnds)
-	if w.spec.Config.MaxBlock == scenarios.Forever {
+	if w.spec.Config.MaxBlock == scenario.Forever {
 		return span{}
 	}
 	ends := w.drains(waits, loadEnds)
@@ -203,7 +203,7 @@ func (w *writer) drains(waits []wait, loadEnds sim.Time) sim.Time {
 // uncompressed records.
 func (w *writer) room() float64 {
 	c, size := &w.spec.Config, float64(max(1, w.spec.RecordSize.Mean))
-	if w.spec.Client == scenarios.Java && float64(c.BatchSize) > size {
+	if w.spec.Client == scenario.Java && float64(c.BatchSize) > size {
 		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * max(1, math.Floor(float64(c.BatchSize)/producer.EstimatedSize(c, size)))
 	}
 	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
@@ -230,11 +230,11 @@ func (d *day) detourOf(at sim.Time, class *hitClass, o *impact.Outcome, elsewher
 }
 
 // begins is when a producer stops writing to the partition (picker.rank in models/kafka/producer).
-func (t detour) begins(p *scenarios.Producer) sim.Time {
+func (t detour) begins(p *scenario.Producer) sim.Time {
 	switch {
 	case p.Keys.Count > 0:
 		return sim.Never
-	case p.Partitioner == scenarios.AvoidUnderReplicated && p.Config.Acks == scenarios.AcksAll:
+	case p.Partitioner == scenario.AvoidUnderReplicated && p.Config.Acks == scenario.AcksAll:
 		return min(t.leaderless, t.underMinISR)
 	}
 	return t.leaderless

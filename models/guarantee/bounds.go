@@ -7,13 +7,13 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // Bounds are what a scenario can cost at most in any run: 0 where settings promise that, a figure for brokers that
 // fail once and one at a time, and else nothing.
-func Bounds(spec *scenarios.Spec) []Bound {
+func Bounds(spec *scenario.Spec) []Bound {
 	var lost, stall []Term
 	waits, once := true, true
 	for _, w := range writersOf(spec) {
@@ -21,10 +21,10 @@ func Bounds(spec *scenarios.Spec) []Bound {
 		if s := w.stall(spec); len(stall) == 0 || s.None != "" || stall[0].None == "" && s.Result > stall[0].Result {
 			stall = []Term{s}
 		}
-		waits = waits && w.Config.MaxBlock == scenarios.Forever
+		waits = waits && w.Config.MaxBlock == scenario.Forever
 		once = once && w.once(len(spec.Faults) == 0)
 	}
-	crashes := slices.ContainsFunc(spec.Faults, func(f scenarios.Fault) bool { return f.Kind == scenarios.ProducerCrash })
+	crashes := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash })
 	return []Bound{
 		Sum("records.lost.acked", "records", "no fault of the scenario can take an acknowledged record", lost),
 		never("records.lost.buffer", "producers wait until their buffers have room", waits),
@@ -72,7 +72,7 @@ type Part struct {
 }
 
 // Parts are those of a scenario, if there are several.
-func Parts(spec *scenarios.Spec) (parts []Part) {
+func Parts(spec *scenario.Spec) (parts []Part) {
 	if len(spec.Topics) == 0 {
 		return nil
 	}
@@ -94,12 +94,12 @@ func Parts(spec *scenarios.Spec) (parts []Part) {
 
 // A writer is who writes to a topic: a producer, or the members of a group that copies what it reads.
 type writer struct {
-	*scenarios.Producer
+	*scenario.Producer
 	topic int
 	share float64 // of its rate that goes there; 0: not known
 }
 
-func writersOf(spec *scenarios.Spec) []writer {
+func writersOf(spec *scenario.Spec) []writer {
 	var all []writer
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
@@ -121,12 +121,12 @@ func writersOf(spec *scenarios.Spec) []writer {
 }
 
 // lost is what faults can take of the records that a writer has in a topic.
-func (w *writer) lost(spec *scenarios.Spec) (terms []Term) {
+func (w *writer) lost(spec *scenario.Spec) (terms []Term) {
 	t := &spec.Topics[w.topic]
 	if Spares(spec, w.Producer, w.topic) {
 		return nil
 	}
-	config, led, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), w.share > 0 && !givesUp(w.Producer) && w.Arrivals < scenarios.AfterAck
+	config, led, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), w.share > 0 && !givesUp(w.Producer) && w.Arrivals < scenario.AfterAck
 	known = known && !w.Config.Quota.Writes() // what a quota has held back comes faster than any rate of the scenario
 	if w.Keys.Count == 0 {
 		led = float64(ledAtMost(&spec.Clusters[t.Cluster], t))
@@ -160,23 +160,23 @@ func (w *writer) lost(spec *scenarios.Spec) (terms []Term) {
 // its sequence numbers anew.
 func (w *writer) once(calm bool) bool {
 	p, c := producerOf(w.Producer), &w.Config
-	patient := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenarios.Forever || calm && !c.Quota.Writes() && c.DeliveryTimeout >= time.Minute)
+	patient := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || calm && !c.Quota.Writes() && c.DeliveryTimeout >= time.Minute)
 	return retries(&p)[0].Level > 0 && (patient || !c.Idempotence)
 }
 
 // keepsPositions reports whether every group goes on where it was, whatever the scenario breaks.
-func keepsPositions(spec *scenarios.Spec) bool {
-	if slices.ContainsFunc(spec.Faults, func(f scenarios.Fault) bool { return f.Switch != nil }) {
+func keepsPositions(spec *scenario.Spec) bool {
+	if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Switch != nil }) {
 		return false
 	}
 	for i := range spec.Groups {
 		g, f := groupOf(&spec.Groups[i]), spec.Groups[i].Processing.Failing
-		if commits(&g).Level == 0 || !g.earliest || f != nil && (f.Then == scenarios.Skip || f.Last == scenarios.Skip) {
+		if commits(&g).Level == 0 || !g.earliest || f != nil && (f.Then == scenario.Skip || f.Last == scenario.Skip) {
 			return false
 		}
 		for _, t := range spec.Groups[i].Topics {
 			for _, h := range hitsOf(spec, t) {
-				if !h.sparesIn(spec, t, scenarios.AcksAll) {
+				if !h.sparesIn(spec, t, scenario.AcksAll) {
 					return false
 				}
 			}
@@ -187,14 +187,14 @@ func keepsPositions(spec *scenarios.Spec) bool {
 
 // stall is how long a partition may take no writes when a broker has crashed or was stopped: until others lead, and
 // clients know it. For how long they wait for one that says nothing is no sum.
-func (w *writer) stall(spec *scenarios.Spec) Term {
+func (w *writer) stall(spec *scenario.Spec) Term {
 	t, c, longest := &spec.Topics[w.topic], &w.Config, unknown(w.Name)
 	needs := 1
-	if c.Acks == scenarios.AcksAll {
+	if c.Acks == scenario.AcksAll {
 		needs = t.EffectiveMinISR()
 	}
 	for _, h := range hitsOf(spec, w.topic) {
-		if h.Kind == scenarios.BrokerPause || !h.oneBroker(spec, t) || t.ReplicationFactor-1 < needs || c.Quota.Writes() {
+		if h.Kind == scenario.BrokerPause || !h.oneBroker(spec, t) || t.ReplicationFactor-1 < needs || c.Quota.Writes() {
 			return unknown(w.Name)
 		}
 		in := append(takeover(spec, t.Cluster), lasting("metadata and back-offs of the client", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
@@ -207,7 +207,7 @@ func (w *writer) stall(spec *scenarios.Spec) Term {
 }
 
 // oneBroker reports whether a hit is one broker that stops and has all that it had, while the controllers keep their majority.
-func (h *Hit) oneBroker(spec *scenarios.Spec, t *scenarios.Topic) bool {
+func (h *Hit) oneBroker(spec *scenario.Spec, t *scenario.Topic) bool {
 	c := clusterOf(&spec.Clusters[t.Cluster])
 	return !h.Met && !h.Destroys && h.Brokers == 1 && c.brokersAway > 0
 }
@@ -215,14 +215,14 @@ func (h *Hit) oneBroker(spec *scenarios.Spec, t *scenarios.Topic) bool {
 func (h *Hit) name() *FaultName { return &FaultName{h.Kind.String(), h.At.Seconds()} }
 
 // leaderless is how long partitions have a leader whose process is gone.
-func leaderless(spec *scenarios.Spec) (terms []Term) {
+func leaderless(spec *scenario.Spec) (terms []Term) {
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		for _, h := range hitsOf(spec, i) {
 			if !h.oneBroker(spec, t) || t.ReplicationFactor == 1 {
 				return []Term{unknown(t.Name)}
 			}
-			if h.Kind == scenarios.BrokerPause || h.Kind == scenarios.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown {
+			if h.Kind == scenario.BrokerPause || h.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown {
 				continue
 			}
 			in, led := takeover(spec, t.Cluster), float64(ledAtMost(&spec.Clusters[t.Cluster], t))
@@ -242,7 +242,7 @@ const step = time.Second
 // takeover is how long a broker that has crashed is still taken for a leader.
 //
 // Source: kafka.md A.8 (ReplicationControlManager.maybeFenceOneStaleBroker), A.12.
-func takeover(spec *scenarios.Spec, cluster int) []Input {
+func takeover(spec *scenario.Spec, cluster int) []Input {
 	c := &spec.Clusters[cluster]
 	b, partitions := &c.Config, c.Config.OffsetsPartitions
 	for i := range spec.Topics {

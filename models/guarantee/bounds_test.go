@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // bounded is a scenario with some faults, and its bounds by their metrics.
-func bounded(t *testing.T, config, faults string) (*scenarios.Spec, map[string]Bound) {
+func bounded(t *testing.T, config, faults string) (*scenario.Spec, map[string]Bound) {
 	t.Helper()
-	spec := parse(t, `scenario: bounded
+	spec := mustParse(t, `scenario: bounded
 duration: 24 h
 cluster: {brokers: 12, controllers: 3, racks: 3}
 topics: [{name: events, partitions: 240, replication_factor: 3, config: {min.insync.replicas: 2}}]

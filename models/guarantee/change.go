@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Change is a guarantee whose level differs between two setups.
@@ -25,7 +25,7 @@ type Diff struct {
 }
 
 // Riskier reports whether a changed scenario weakens a guarantee against the loss of records.
-func Riskier(before, after *scenarios.Spec) bool {
+func Riskier(before, after *scenario.Spec) bool {
 	was, is := NewSetup(before), NewSetup(after)
 	diff := Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnyLikeness))
 	return slices.ContainsFunc(diff.Weaker, func(c Change) bool {
@@ -121,7 +121,7 @@ func (c *comparison) compareTopics(t Pair) {
 	old, now := &c.before.Spec.Topics[t.Before], &c.after.Spec.Topics[t.After]
 	deltas = append(deltas, withCompaction(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
 	if len(c.before.writes.ofTopic[t.Before]) == 0 || len(c.after.writes.ofTopic[t.After]) == 0 {
-		standard := producer{acks: scenarios.AcksAll, idempotence: true}
+		standard := producer{acks: scenario.AcksAll, idempotence: true}
 		deltas = append(deltas, c.writeDeltas(standard, standard, t)...)
 	}
 	c.record(deltas, func() string { return "topic " + c.topicLabel(t) })

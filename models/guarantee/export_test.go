@@ -3,11 +3,11 @@ package guarantee
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Parse is for the tests that ask the truth model, which stands on this package.
-func Parse(tb testing.TB, source string, set ...string) *scenarios.Spec {
+func Parse(tb testing.TB, source string, set ...string) *scenario.Spec {
 	tb.Helper()
-	return parse(tb, source, set...)
+	return mustParse(tb, source, set...)
 }

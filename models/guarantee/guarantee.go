@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Guarantee is one thing that holds, or at level 0 does not.
@@ -34,7 +34,7 @@ func kinds() []string {
 }
 
 // Of lists what a scenario's setup guarantees as it begins: by kind, the weakest of each first.
-func Of(spec *scenarios.Spec) []Guarantee {
+func Of(spec *scenario.Spec) []Guarantee {
 	l := newList()
 	clusters := make([]cluster, len(spec.Clusters))
 	for i := range clusters {
@@ -58,7 +58,7 @@ func Of(spec *scenarios.Spec) []Guarantee {
 }
 
 // producers adds what producers may rely on: by themselves, and for each topic that they write to.
-func (l *list) producers(spec *scenarios.Spec, topics []topic, topicNames []string, clusters []cluster) {
+func (l *list) producers(spec *scenario.Spec, topics []topic, topicNames []string, clusters []cluster) {
 	writers, names := make([]producer, len(spec.Producers)), make([]string, len(spec.Producers))
 	for i := range writers {
 		writers[i], names[i] = producerOf(&spec.Producers[i]), spec.Producers[i].Name
@@ -97,7 +97,7 @@ func countDistinct(names []string) int {
 }
 
 // groups adds what consumer groups may skip or repeat.
-func (l *list) groups(spec *scenarios.Spec) {
+func (l *list) groups(spec *scenario.Spec) {
 	groups, names := make([]group, len(spec.Groups)), make([]string, len(spec.Groups))
 	for i := range groups {
 		groups[i], names[i] = groupOf(&spec.Groups[i]), spec.Groups[i].Name

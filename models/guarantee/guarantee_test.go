@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // shop is a setup in which every guarantee holds.
@@ -17,11 +19,11 @@ producers: [{name: checkout, topic: orders, rate: 100/s, record_size: 1 KiB, cli
 consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 1 ms}, client: java, config: {auto.offset.reset: earliest}}]
 `
 
-func parse(tb testing.TB, source string, set ...string) *scenarios.Spec {
+func mustParse(tb testing.TB, source string, set ...string) *scenario.Spec {
 	tb.Helper()
-	var overrides []scenarios.Override
+	var overrides []scenario.Override
 	for _, text := range set {
-		o, err := scenarios.ParseOverride(text)
+		o, err := parse.ParseOverride(text)
 		if err != nil {
 			tb.Fatal(err)
 		}
@@ -29,14 +31,14 @@ func parse(tb testing.TB, source string, set ...string) *scenarios.Spec {
 	}
 	spec, problems := scenarios.Parse("test.yaml", []byte(source), overrides)
 	if len(problems) > 0 {
-		tb.Fatal(scenarios.RenderProblems([]byte(source), problems))
+		tb.Fatal(parse.RenderProblems([]byte(source), problems))
 	}
 	return spec
 }
 
 func TestEverythingHoldsInAGoodSetup(t *testing.T) {
 	t.Parallel()
-	all := Of(parse(t, shop))
+	all := Of(mustParse(t, shop))
 	if len(all) != len(kinds()) {
 		t.Errorf("%d guarantees of %d kinds", len(all), len(kinds()))
 	}
@@ -52,7 +54,7 @@ func TestEverythingHoldsInAGoodSetup(t *testing.T) {
 // said of what did not change.
 func TestWhatAChangeCosts(t *testing.T) {
 	t.Parallel()
-	good := parse(t, shop)
+	good := mustParse(t, shop)
 	for _, c := range []struct {
 		set, by string
 		kinds   []string
@@ -72,7 +74,7 @@ func TestWhatAChangeCosts(t *testing.T) {
 		{"consumers.billing.delivery=at_most_once", "delivery=at_most_once", []string{NoneSkipped}, "are skipped"},
 		{"consumers.billing.config.auto.offset.reset=latest", "auto.offset.reset=latest", []string{FromPosition}, "skips what is there"},
 	} {
-		other := parse(t, shop, c.set)
+		other := mustParse(t, shop, c.set)
 		weaker := compare(good, other).Weaker
 		var found []string
 		for _, w := range weaker {
@@ -107,19 +109,19 @@ consumers: [{group: readers-*, count: 300, topics: [events-*], members: 1, proce
 // TestAlikeSubjectsAreOne, and one that differs from them has its name, before and after.
 func TestAlikeSubjectsAreOne(t *testing.T) {
 	t.Parallel()
-	before := Of(parse(t, many))
+	before := Of(mustParse(t, many))
 	if len(before) != len(kinds()) {
 		t.Errorf("%d guarantees of %d kinds, though all topics are alike", len(before), len(kinds()))
 	}
 	if want := []string{"app-* → events-*", "copier → events-*", "copier → audit"}; !slices.Equal(before[0].Subjects, want) {
 		t.Errorf("subjects %q, want %q", before[0].Subjects, want)
 	}
-	after := parse(t, many, "topics.events-7.replication_factor=2")
-	weaker := compare(parse(t, many), after).Weaker
+	after := mustParse(t, many, "topics.events-7.replication_factor=2")
+	weaker := compare(mustParse(t, many), after).Weaker
 	if len(weaker) != 2 || !slices.Equal(weaker[0].Subjects, []string{"app-7 → events-7", "copier → events-7"}) {
 		t.Fatalf("with another events-7: %+v", weaker)
 	}
-	if stronger := compare(after, parse(t, many)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].Subjects, weaker[0].Subjects) {
+	if stronger := compare(after, mustParse(t, many)).Stronger; len(stronger) != 2 || !slices.Equal(stronger[0].Subjects, weaker[0].Subjects) {
 		t.Errorf("with events-7 as the others again: %+v", stronger)
 	}
 }
@@ -127,13 +129,13 @@ func TestAlikeSubjectsAreOne(t *testing.T) {
 func TestARenamedSeriesIsPairedByNumber(t *testing.T) {
 	t.Parallel()
 	renamed := strings.NewReplacer("events", "orders", "app-", "web-").Replace(many)
-	weaker := compare(parse(t, many), parse(t, renamed, "producers.web-7.config.acks=1")).Weaker
+	weaker := compare(mustParse(t, many), mustParse(t, renamed, "producers.web-7.config.acks=1")).Weaker
 	if want := []string{"web-7 (was app-7) → orders-7 (was events-7)"}; len(weaker) == 0 || !slices.Equal(weaker[0].Subjects, want) {
 		t.Errorf("got %+v, want the subjects %q", weaker, want)
 	}
 }
 
-func compare(before, after *scenarios.Spec) Diff {
+func compare(before, after *scenario.Spec) Diff {
 	was, is := NewSetup(before), NewSetup(after)
 	return Compare(was, is, MatchTopics(was, is, was.AllTopics(), is.AllTopics(), AnyLikeness))
 }
@@ -141,7 +143,7 @@ func compare(before, after *scenarios.Spec) Diff {
 // TestOfSeveralClusters: a topic of that name in another cluster is another subject.
 func TestOfSeveralClusters(t *testing.T) {
 	t.Parallel()
-	all := Of(parse(t, `scenario: two
+	all := Of(mustParse(t, `scenario: two
 duration: 1 min
 clusters: {main: {brokers: 3, racks: 3}, spare: {brokers: 3, racks: 3}}
 topics:
@@ -164,7 +166,7 @@ func BenchmarkOf(b *testing.B) {
 		}
 	}
 	names := strings.ReplaceAll(strings.ReplaceAll(topics.String(), "  - {name: ", ""), ", partitions: 100, replication_factor: 3}\n", ", ")
-	spec := parse(b, "scenario: large\nduration: 1 min\ncluster: {brokers: 60, racks: 3}\ntopics:\n"+topics.String()+
+	spec := mustParse(b, "scenario: large\nduration: 1 min\ncluster: {brokers: 60, racks: 3}\ntopics:\n"+topics.String()+
 		"producers: [{name: app, topics: ["+strings.TrimSuffix(names, ", ")+"], rate: 1/s, record_size: 1 KiB, client: java}]\n")
 	for b.Loop() {
 		Of(spec)

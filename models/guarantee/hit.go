@@ -5,20 +5,20 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Hit is what a fault of servers does to the replicas of a partition, or what several do that meet. Times count
 // from the start of a run; Forever is never.
 type Hit struct {
-	Kind     scenarios.FaultKind // of the first fault
-	At, Back time.Duration       // when it comes, and when the last broker returns
-	InSync   time.Duration       // when all replicas are in sync again, at the latest
-	Brokers  int                 // that stop at once
-	Stopped  int                 // replicas on them, at most
-	Leads    bool                // the leader may be one of them
-	Destroys bool                // they may return without records that they had
-	Met      bool                // it is no single blow to replicas that were all in sync
+	Kind     scenario.FaultKind // of the first fault
+	At, Back time.Duration      // when it comes, and when the last broker returns
+	InSync   time.Duration      // when all replicas are in sync again, at the latest
+	Brokers  int                // that stop at once
+	Stopped  int                // replicas on them, at most
+	Leads    bool               // the leader may be one of them
+	Destroys bool               // they may return without records that they had
+	Met      bool               // it is no single blow to replicas that were all in sync
 }
 
 // Meet puts those together that begin before the one before is over.
@@ -38,19 +38,19 @@ func Meet(hits []Hit) []Hit {
 }
 
 // hitsOf are those of a scenario's faults to a partition of a topic. What comes at random may meet at any time.
-func hitsOf(spec *scenarios.Spec, topic int) []Hit {
+func hitsOf(spec *scenario.Spec, topic int) []Hit {
 	t := &spec.Topics[topic]
 	var hits []Hit
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		elsewhere := f.Target.Kind != scenarios.NoTarget && f.Target.Cluster != t.Cluster
-		if !f.Kind.HitsServers() || f.Target.Kind == scenarios.TargetMember || elsewhere {
+		elsewhere := f.Target.Kind != scenario.NoTarget && f.Target.Cluster != t.Cluster
+		if !f.Kind.HitsServers() || f.Target.Kind == scenario.TargetMember || elsewhere {
 			continue
 		}
 		traits := f.Kind.Traits()
 		h := Hit{
-			Kind: f.Kind, At: f.At, Back: scenarios.Forever, InSync: scenarios.Forever, Leads: true, Destroys: traits.Destroys,
-			Met: traits.Hits != scenarios.Brokers || !traits.Stops || f.Kind == scenarios.RollingRestart || f.Move != nil,
+			Kind: f.Kind, At: f.At, Back: scenario.Forever, InSync: scenario.Forever, Leads: true, Destroys: traits.Destroys,
+			Met: traits.Hits != scenario.Brokers || !traits.Stops || f.Kind == scenario.RollingRestart || f.Move != nil,
 		}
 		h.Brokers, h.Stopped = stopped(spec, f, t)
 		if spec.Clusters[t.Cluster].Replaces() { // whom any fault keeps away may come back empty
@@ -59,7 +59,7 @@ func hitsOf(spec *scenarios.Spec, topic int) []Hit {
 		switch {
 		case f.Process != nil:
 			h.Stopped, h.Met = t.ReplicationFactor, true
-		case f.Duration < scenarios.Forever/4 && f.Kind != scenarios.RollingRestart:
+		case f.Duration < scenario.Forever/4 && f.Kind != scenario.RollingRestart:
 			h.Back = f.At + f.Duration
 			h.InSync = h.Back + f.Duration + catchesUp
 		}
@@ -67,7 +67,7 @@ func hitsOf(spec *scenarios.Spec, topic int) []Hit {
 	}
 	if spec.DisksHaveSize() { // all may be full, at any time
 		hits = append(hits, Hit{
-			Kind: scenarios.BrokerCrash, Back: scenarios.Forever, InSync: scenarios.Forever, Brokers: t.ReplicationFactor, Stopped: t.ReplicationFactor, Leads: true, Met: true,
+			Kind: scenario.BrokerCrash, Back: scenario.Forever, InSync: scenario.Forever, Brokers: t.ReplicationFactor, Stopped: t.ReplicationFactor, Leads: true, Met: true,
 		})
 	}
 	return Meet(hits)
@@ -78,17 +78,17 @@ func hitsOf(spec *scenarios.Spec, topic int) []Hit {
 const catchesUp = 10 * time.Minute
 
 // stopped is how many brokers a fault stops at one time, and how many replicas of a partition with them, at most.
-func stopped(spec *scenarios.Spec, f *scenarios.Fault, t *scenarios.Topic) (brokers, replicas int) {
+func stopped(spec *scenario.Spec, f *scenario.Fault, t *scenario.Topic) (brokers, replicas int) {
 	cluster := &spec.Clusters[t.Cluster]
 	switch kind := f.Target.Kind; {
-	case !f.Kind.Traits().Stops, cluster.Controllers > 0 && (kind == scenarios.TargetController || kind == scenarios.TargetActiveController):
+	case !f.Kind.Traits().Stops, cluster.Controllers > 0 && (kind == scenario.TargetController || kind == scenario.TargetActiveController):
 		return 0, 0
-	case f.Kind == scenarios.RollingRestart:
+	case f.Kind == scenario.RollingRestart:
 		return 1, 1
-	case kind == scenarios.TargetRack && !spec.MovesData():
+	case kind == scenario.TargetRack && !spec.MovesData():
 		c := clusterOf(cluster)
 		return c.brokers[0], heldByRacks(t, &c)[0]
-	case kind == scenarios.TargetRack || kind == scenarios.TargetEach || kind == scenarios.TargetCluster:
+	case kind == scenario.TargetRack || kind == scenario.TargetEach || kind == scenario.TargetCluster:
 		return len(cluster.Brokers), t.ReplicationFactor
 	}
 	return 1, 1

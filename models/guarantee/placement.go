@@ -3,7 +3,7 @@ package guarantee
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A cluster is what its racks and its controllers let fail.
@@ -17,7 +17,7 @@ type cluster struct {
 	controllers            int // as the scenario has it
 }
 
-func clusterOf(c *scenarios.Cluster) cluster {
+func clusterOf(c *scenario.Cluster) cluster {
 	out := cluster{brokersAway: len(c.Brokers), elr: c.ELR, controllers: c.Controllers}
 	if c.Controllers == 0 {
 		out.brokersAway = (c.Voters() - 1) / 2
@@ -64,7 +64,7 @@ type topic struct {
 	below, leaveISR, leaveOne int
 }
 
-func topicOf(t *scenarios.Topic, c *cluster) topic {
+func topicOf(t *scenario.Topic, c *cluster) topic {
 	out := topic{
 		cluster: t.Cluster, copies: t.ReplicationFactor, minISR: t.Config.MinInsyncReplicas,
 		unclean: t.Config.UncleanElection, synced: t.Config.FlushMessages == 1, placed: t.Assignment != nil,
@@ -88,7 +88,7 @@ func topicOf(t *scenarios.Topic, c *cluster) topic {
 }
 
 // heldByRacks are how many copies of a partition one rack has at most, two have together, and so on.
-func heldByRacks(t *scenarios.Topic, c *cluster) []int {
+func heldByRacks(t *scenario.Topic, c *cluster) []int {
 	if len(c.brokers) == 0 { // all may be in one
 		return []int{t.ReplicationFactor}
 	}
@@ -115,7 +115,7 @@ func heldByRacks(t *scenarios.Topic, c *cluster) []int {
 
 // needs is how many copies a record has at least when acks=all acknowledges it: its effective
 // min ISR.
-func (t *topic) needs() int { return scenarios.EffectiveMinISR(t.minISR, t.copies) }
+func (t *topic) needs() int { return scenario.EffectiveMinISR(t.minISR, t.copies) }
 
 // together raises what the first racks have together to what they have of one partition.
 func together(held, inRack []int) {
@@ -149,7 +149,7 @@ func striped(brokers []int, copies int) []int {
 // ledAtMost is how many partitions of a topic one broker leads at most. Kafka begins each partition in the next rack,
 // with the next of its brokers: each broker leads its part, but where the numbers of both have a common factor or some
 // racks have no copy. Then one may lead all that its rack does, and of uneven racks everything.
-func ledAtMost(c *scenarios.Cluster, t *scenarios.Topic) int {
+func ledAtMost(c *scenario.Cluster, t *scenario.Topic) int {
 	racks := clusterOf(c).brokers
 	if len(racks) == 0 {
 		racks = []int{len(c.Brokers)}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -49,12 +49,12 @@ func TestLeadersOfABroker(t *testing.T) {
 		racks  string // of the brokers
 		copies int
 	}{{"abc", 3}, {"aaa", 3}, {"abcabc", 3}, {"abcabc", 2}, {"abcabcabc", 3}, {"abab", 2}, {"ababa", 3}, {"ababab", 3}, {"aaaab", 2}, {"abcdef", 2}} {
-		cluster, racks := scenarios.Cluster{}, strings.Split(c.racks, "")
+		cluster, racks := scenario.Cluster{}, strings.Split(c.racks, "")
 		for i, rack := range racks {
-			cluster.Brokers = append(cluster.Brokers, scenarios.Broker{ID: i + 1, Rack: rack})
+			cluster.Brokers = append(cluster.Brokers, scenario.Broker{ID: i + 1, Rack: rack})
 		}
 		for _, partitions := range []int{1, 7, 12, 60} {
-			bound := ledAtMost(&cluster, &scenarios.Topic{Partitions: partitions, ReplicationFactor: c.copies})
+			bound := ledAtMost(&cluster, &scenario.Topic{Partitions: partitions, ReplicationFactor: c.copies})
 			most := 0
 			for seed := range uint64(500) {
 				stream := rng.New(seed, "topic", "placement")

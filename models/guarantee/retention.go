@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // The kinds of changes to retention. Results do not list them as guarantees, because no level of
@@ -20,13 +20,13 @@ const (
 )
 
 // Retention describes how long and how much each topic retains. Topics with equal limits share an entry.
-func Retention(spec *scenarios.Spec) []Guarantee {
+func Retention(spec *scenario.Spec) []Guarantee {
 	s := Setup{Spec: spec, clusters: make([]cluster, len(spec.Clusters))}
 	names, limits := make([]string, len(spec.Topics)), make([]string, len(spec.Topics))
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		names[i], limits[i] = s.TopicName(i), "records are retained "+retentionTime(t)
-		if t.Config.RetentionBytes != scenarios.Unbounded {
+		if t.Config.RetentionBytes != scenario.Unbounded {
 			limits[i] += ", " + retentionSize(t)
 		}
 		if compactionSetting(t) != "" {
@@ -40,10 +40,10 @@ func Retention(spec *scenarios.Spec) []Guarantee {
 	return l.all
 }
 
-func retentionTime(t *scenarios.Topic) string {
+func retentionTime(t *scenario.Topic) string {
 	const day = 24 * time.Hour
 	switch d := t.Config.RetentionTime; {
-	case d == scenarios.Forever:
+	case d == scenario.Forever:
 		return "without a time limit"
 	case d >= day && d%day == 0:
 		return "for " + result.Counted(int(d/day), "day")
@@ -52,8 +52,8 @@ func retentionTime(t *scenarios.Topic) string {
 	}
 }
 
-func retentionSize(t *scenarios.Topic) string {
-	if t.Config.RetentionBytes == scenarios.Unbounded {
+func retentionSize(t *scenario.Topic) string {
+	if t.Config.RetentionBytes == scenario.Unbounded {
 		return "without a size limit"
 	}
 	return fmt.Sprintf("up to %s per partition in %s", result.Quantity(float64(t.Config.RetentionBytes), "bytes"), result.Counted(t.Partitions, "partition"))
@@ -63,9 +63,9 @@ func retentionSize(t *scenarios.Topic) string {
 // partition, so a topic also retains less if it carries its load on fewer partitions.
 //
 // Source: the topic configs retention.ms and retention.bytes in Kafka's documentation.
-func retentionChanges(before, after *scenarios.Topic, keepsLoad bool) []delta {
+func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []delta {
 	var out []delta
-	add := func(kind string, weaker bool, setting string, describe func(*scenarios.Topic) string) {
+	add := func(kind string, weaker bool, setting string, describe func(*scenario.Topic) string) {
 		out = append(out, delta{weaker, Change{
 			Kind: kind, Settings: []string{setting},
 			Words: fmt.Sprintf("records are retained %s (%s); before: %s", describe(after), setting, describe(before)),
@@ -74,13 +74,13 @@ func retentionChanges(before, after *scenarios.Topic, keepsLoad bool) []delta {
 	was, is := &before.Config, &after.Config
 	if was.RetentionTime != is.RetentionTime {
 		ms := is.RetentionTime.Milliseconds()
-		if is.RetentionTime == scenarios.Forever {
+		if is.RetentionTime == scenario.Forever {
 			ms = -1
 		}
 		add(RetentionTime, is.RetentionTime < was.RetentionTime, fmt.Sprintf("retention.ms=%d", ms), retentionTime)
 	}
-	total := func(t *scenarios.Topic) float64 {
-		if t.Config.RetentionBytes == scenarios.Unbounded {
+	total := func(t *scenario.Topic) float64 {
+		if t.Config.RetentionBytes == scenario.Unbounded {
 			return math.Inf(1)
 		}
 		return float64(t.Config.RetentionBytes) * float64(t.Partitions)
@@ -88,7 +88,7 @@ func retentionChanges(before, after *scenarios.Topic, keepsLoad bool) []delta {
 	weaker := is.RetentionBytes < was.RetentionBytes || keepsLoad && total(after) < total(before)
 	if weaker || is.RetentionBytes > was.RetentionBytes {
 		bytes := is.RetentionBytes
-		if bytes == scenarios.Unbounded {
+		if bytes == scenario.Unbounded {
 			bytes = -1
 		}
 		add(RetentionBytes, weaker, fmt.Sprintf("retention.bytes=%d", bytes), retentionSize)
@@ -100,7 +100,7 @@ func retentionChanges(before, after *scenarios.Topic, keepsLoad bool) []delta {
 // "" if the topic is not compacted.
 //
 // Source: the topic config cleanup.policy in Kafka's documentation.
-func compactionSetting(t *scenarios.Topic) string {
+func compactionSetting(t *scenario.Topic) string {
 	for i := range t.Others {
 		if s := &t.Others[i]; s.Name == "cleanup.policy" && strings.Contains(s.Value, "compact") {
 			return s.Name + "=" + s.Value

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // writes are what a producer may rely on that writes to a topic.
-func writes(acks scenarios.Acks, t *topic, c *cluster) []Guarantee {
+func writes(acks scenario.Acks, t *topic, c *cluster) []Guarantee {
 	copies := acknowledged(acks, t)
 	all := []Guarantee{copies, brokersAway(acks, t, c), racksAway(acks, t, c)}
-	if acks == scenarios.AcksNone {
+	if acks == scenario.AcksNone {
 		return all // nothing is acknowledged that could be kept
 	}
 	return append(all, racksLost(&copies, t, c), onDisk(&copies, t, c))
@@ -25,15 +25,15 @@ func writes(acks scenarios.Acks, t *topic, c *cluster) []Guarantee {
 //
 // Source: kafka.md A.6 (core/.../cluster/Partition.scala, appendRecordsToLeader,
 // checkEnoughReplicasReachOffset).
-func acknowledged(acks scenarios.Acks, t *topic) Guarantee {
+func acknowledged(acks scenario.Acks, t *topic) Guarantee {
 	g := Guarantee{Kind: Copies, Settings: []string{acksSetting(acks)}}
 	switch acks {
-	case scenarios.AcksNone:
+	case scenario.AcksNone:
 		g.Words = "nobody says whether a record has arrived: what is lost on its way is lost unnoticed"
 		return g
-	case scenarios.AcksLeader:
+	case scenario.AcksLeader:
 		g.Level = 1
-	case scenarios.AcksAll:
+	case scenario.AcksAll:
 		g.Level = t.needs()
 		g.Settings = append(g.Settings, minISRSetting(t))
 		if t.minISR > t.copies {
@@ -81,9 +81,9 @@ func spread(t *topic, c *cluster) []string {
 // which nobody is elected.
 //
 // Source: kafka.md A.6, A.8, A.12.
-func brokersAway(acks scenarios.Acks, t *topic, c *cluster) Guarantee {
+func brokersAway(acks scenario.Acks, t *topic, c *cluster) Guarantee {
 	g := Guarantee{Kind: BrokersAway, Level: t.copies - 1, Settings: []string{acksSetting(acks), factorSetting(t)}}
-	if acks == scenarios.AcksAll {
+	if acks == scenario.AcksAll {
 		g.Level = t.copies - t.needs()
 		g.Settings = append(g.Settings, minISRSetting(t))
 	}
@@ -91,9 +91,9 @@ func brokersAway(acks scenarios.Acks, t *topic, c *cluster) Guarantee {
 }
 
 // racksAway is the same of racks.
-func racksAway(acks scenarios.Acks, t *topic, c *cluster) Guarantee {
+func racksAway(acks scenario.Acks, t *topic, c *cluster) Guarantee {
 	g := Guarantee{Kind: RacksAway, Level: t.leaveOne, Settings: []string{acksSetting(acks)}}
-	if acks == scenarios.AcksAll {
+	if acks == scenario.AcksAll {
 		g.Level = t.leaveISR
 		g.Settings = append(g.Settings, minISRSetting(t))
 	}
@@ -171,13 +171,13 @@ func elections(t *topic) Guarantee {
 
 // A producer is what guarantees depend on in producers.
 type producer struct {
-	acks        scenarios.Acks
+	acks        scenario.Acks
 	idempotence bool
 	retries     bool
 	inFlight    int
 }
 
-func producerOf(p *scenarios.Producer) producer {
+func producerOf(p *scenario.Producer) producer {
 	return producer{acks: p.Config.Acks, idempotence: p.Config.Idempotence, retries: p.Config.Retries > 0, inFlight: p.Config.MaxInFlight}
 }
 
@@ -194,14 +194,14 @@ func retries(p *producer) []Guarantee {
 	switch {
 	case p.idempotence:
 		once.Settings = []string{"enable.idempotence=true"}
-	case p.acks == scenarios.AcksNone:
+	case p.acks == scenario.AcksNone:
 		once.Settings = []string{acksSetting(p.acks)}
 	case !p.retries:
 		once.Settings = []string{"retries=0"}
 	default:
 		once.Level, once.Words = 0, "a record that is sent again may be duplicated"
 		once.Settings = []string{"enable.idempotence=false"}
-		if p.acks != scenarios.AcksAll {
+		if p.acks != scenario.AcksAll {
 			once.Settings = []string{acksSetting(p.acks)}
 		}
 	}
@@ -217,15 +217,15 @@ func retries(p *producer) []Guarantee {
 
 // A group is what guarantees depend on in consumer groups.
 type group struct {
-	commit          scenarios.CommitMode
-	delivery        scenarios.Delivery
+	commit          scenario.CommitMode
+	delivery        scenario.Delivery
 	every           time.Duration // between commits, or checkpoints
 	state           bool
 	earliest, stops bool          // auto.offset.reset
 	since           time.Duration // auto.offset.reset=by_duration
 }
 
-func groupOf(g *scenarios.Group) group {
+func groupOf(g *scenario.Group) group {
 	c := &g.Config
 	out := group{commit: g.Commit, delivery: g.Delivery, every: c.AutoCommitInterval, earliest: c.ResetEarliest, stops: c.ResetNone, since: c.ResetDuration}
 	if g.State != nil {
@@ -245,15 +245,15 @@ func commits(g *group) Guarantee {
 	case g.state:
 		out.Words = fmt.Sprintf(repeats, "checkpoint", seconds(g.every))
 		out.Settings = []string{"checkpoint=" + seconds(g.every)}
-	case g.delivery == scenarios.ExactlyOnce:
+	case g.delivery == scenario.ExactlyOnce:
 		out.Level, out.Words = 3, "when a member dies nobody sees what it had written since its last commit, and that is done again: nothing is skipped or there twice"
 		out.Settings = []string{"delivery=exactly_once"}
-	case g.commit == scenarios.CommitBeforeProcessing:
+	case g.commit == scenario.CommitBeforeProcessing:
 		out.Level, out.Words = 0, "when a member dies the records that it has taken and not processed are skipped"
-		if out.Settings = []string{"commit=before_processing"}; g.delivery == scenarios.AtMostOnce {
+		if out.Settings = []string{"commit=before_processing"}; g.delivery == scenario.AtMostOnce {
 			out.Settings = []string{"delivery=at_most_once"}
 		}
-	case g.commit == scenarios.CommitAfterEachPoll:
+	case g.commit == scenario.CommitAfterEachPoll:
 		out.Level, out.Words = 2, "when a member dies the records of its last poll are done again, and nothing is skipped"
 		out.Settings = []string{"commit=after_each_poll"}
 	default:
@@ -288,13 +288,13 @@ func positions(g *group) Guarantee {
 
 func seconds(d time.Duration) string { return result.Quantity(d.Seconds(), "s") }
 
-func acksSetting(acks scenarios.Acks) string {
+func acksSetting(acks scenario.Acks) string {
 	switch acks {
-	case scenarios.AcksNone:
+	case scenario.AcksNone:
 		return "acks=0"
-	case scenarios.AcksLeader:
+	case scenario.AcksLeader:
 		return "acks=1"
-	case scenarios.AcksAll:
+	case scenario.AcksAll:
 	}
 	return "acks=all"
 }

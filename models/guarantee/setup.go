@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Setup indexes a scenario by topic, for comparison with another scenario.
 type Setup struct {
-	Spec       *scenarios.Spec
+	Spec       *scenario.Spec
 	clusters   []cluster
 	topics     []topic
 	topicItems []item
@@ -43,7 +43,7 @@ func (u *uses) ofTopics(topics []int) []int {
 }
 
 // NewSetup indexes a scenario.
-func NewSetup(spec *scenarios.Spec) *Setup {
+func NewSetup(spec *scenario.Spec) *Setup {
 	s := &Setup{Spec: spec, producers: make([]producer, len(spec.Producers)+len(spec.Groups))}
 	s.writes.ofTopic, s.reads.ofTopic = make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
 	for i := range spec.Clusters {
@@ -69,7 +69,7 @@ func NewSetup(spec *scenarios.Spec) *Setup {
 	return s
 }
 
-func (s *Setup) addProducer(index int, p *scenarios.Producer) {
+func (s *Setup) addProducer(index int, p *scenario.Producer) {
 	s.producers[index] = producerOf(p)
 	peak := p.Rate.Peak
 	for _, point := range p.Rate.Points {

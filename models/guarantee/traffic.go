@@ -5,21 +5,21 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A Feed is one producer's traffic into one topic, directly or through groups that forward it.
 type Feed struct {
-	Producer   *scenarios.Producer // nil if it is not known
+	Producer   *scenario.Producer // nil if it is not known
 	Topic      int
 	RecordSize float64                              // bytes after compression
 	Records    func(from, to time.Duration) float64 // expected between two times
 }
 
 // Feeds returns the feeds of a topic whose rates the scenario states.
-func Feeds(spec *scenarios.Spec, topic int) (feeds []Feed) {
+func Feeds(spec *scenario.Spec, topic int) (feeds []Feed) {
 	var follow func(f Feed, depth int)
 	follow = func(f Feed, depth int) {
 		if f.Topic == topic {
@@ -35,7 +35,7 @@ func Feeds(spec *scenarios.Spec, topic int) (feeds []Feed) {
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		if p.Arrivals == scenarios.AfterAck || p.Rate.Shape == 0 {
+		if p.Arrivals == scenario.AfterAck || p.Rate.Shape == 0 {
 			continue
 		}
 		var curve *workload.Curve // built on first use, because most producers feed other topics
@@ -65,7 +65,7 @@ func (f *Feed) PartitionShares(partitions int) []float64 {
 }
 
 // OversizeShare returns the share of a producer's records that are larger than a limit.
-func OversizeShare(p *scenarios.Producer, limit unit.Bytes) float64 {
+func OversizeShare(p *scenario.Producer, limit unit.Bytes) float64 {
 	sizes := workload.NewSizes(p.RecordSize)
 	return sizes.Above(limit)
 }

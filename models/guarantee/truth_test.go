@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -150,7 +150,7 @@ func TestGuaranteesHoldInTheTruthModel(t *testing.T) {
 }
 
 // voters are crashes of n brokers that are controllers too.
-func voters(spec *scenarios.Spec, n int) []string {
+func voters(spec *scenario.Spec, n int) []string {
 	var faults []string
 	if c := &spec.Clusters[0]; c.Controllers == 0 {
 		for _, b := range c.VotingBrokers()[:min(n, c.Voters())] {

@@ -3,7 +3,7 @@ package host
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // ClientCost is the processor time of a client at the speed of a current core.
@@ -20,8 +20,8 @@ type ClientCost struct {
 // "Benchmarking Apache Kafka: 2 Million Writes Per Second", 2014). franz-go: 1 to
 // 2 µs a record produced, 0.3 to 0.5 µs consumed and about 20 µs a fetch, a
 // judgement: nothing is published with its conditions.
-func CostOf(client scenarios.Client) ClientCost {
-	if client == scenarios.FranzGo {
+func CostOf(client scenario.Client) ClientCost {
+	if client == scenario.FranzGo {
 		return ClientCost{Produce: 1500 * time.Nanosecond, Consume: 400 * time.Nanosecond, Fetch: 20 * time.Microsecond}
 	}
 	return ClientCost{Produce: 1200 * time.Nanosecond, Consume: 1100 * time.Nanosecond}

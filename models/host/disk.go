@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -34,7 +34,7 @@ const (
 
 // DirtyRoom is how many bytes a machine can append beyond what its disk writes before Linux slows the
 // writers down, beside a steady load in bytes/s.
-func DirtyRoom(h *scenarios.Hardware, load float64) float64 {
+func DirtyRoom(h *scenario.Hardware, load float64) float64 {
 	memory := float64(h.PageCache)
 	return throttleShare*memory - min(backgroundShare*memory, load*expiry.Seconds()/2)
 }
@@ -87,7 +87,7 @@ type stream struct {
 // NewDisk returns an idle, empty disk under brokers that all have the machine h
 // (1 unless they share it), whose flusher wakes at phase and then every 5 s. It
 // panics if h was not validated, or on more than MaxStreams brokers.
-func NewDisk(h *scenarios.Hardware, brokers int, phase time.Duration) Disk {
+func NewDisk(h *scenario.Hardware, brokers int, phase time.Duration) Disk {
 	if brokers < 1 || brokers > MaxStreams {
 		panic(fmt.Sprintf("host: a disk under %d brokers; it must be under 1 to %d", brokers, MaxStreams))
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -13,8 +13,8 @@ import (
 
 // testDisk is a small machine: 100 MB/s, 1 GB of page cache, so that background
 // writing begins at 100 MB dirty, pauses at 150 MB and waits at 200 MB.
-func testDisk() *scenarios.Hardware {
-	return &scenarios.Hardware{
+func testDisk() *scenario.Hardware {
+	return &scenario.Hardware{
 		Name: "test", Cores: 1, NetworkBase: 1e9, NetworkBurst: 1e9,
 		DiskWrite: 100e6, DiskBurst: 100e6, DiskRead: 200e6, PageCache: unit.GB,
 	}

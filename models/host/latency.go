@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // z99 is the 99 % quantile of the standard normal distribution.
@@ -13,7 +13,7 @@ const z99 = 2.3263478740408408
 // Delay turns a standard normal draw z into a delay with this median and 99th
 // percentile: lognormal, exp(ln median + z·ln(p99/median)/z99). It is 0 for a
 // latency without a median.
-func Delay(latency scenarios.Latency, z float64) time.Duration {
+func Delay(latency scenario.Latency, z float64) time.Duration {
 	if latency.Median <= 0 {
 		return 0
 	}
@@ -33,7 +33,7 @@ const maxDelay = time.Hour
 
 // RTT is the round trip between two machines: the slower of what their profiles
 // say for one rack, or for two.
-func RTT(a, b *scenarios.Hardware, sameRack bool) scenarios.Latency {
+func RTT(a, b *scenario.Hardware, sameRack bool) scenario.Latency {
 	x, y := a.RTTCrossRack, b.RTTCrossRack
 	if sameRack {
 		x, y = a.RTTSameRack, b.RTTSameRack

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -194,11 +194,11 @@ func TestClusterVolumes(t *testing.T) {
 		nodes   int
 		written float64
 	}{{3, 500}, {5, 300}, {7, 215}} {
-		profile := &scenarios.Hardware{
+		profile := &scenario.Hardware{
 			Name: "flash", Cores: 1, NetworkBase: 1e9, NetworkBurst: 1e9, DiskWrite: 1e9, DiskRead: 1e9, DiskBurst: 1e9,
 			PageCache: unit.GiB,
 		}
-		brokers := make([]scenarios.Broker, c.nodes)
+		brokers := make([]scenario.Broker, c.nodes)
 		for i := range brokers {
 			brokers[i].Hardware = profile
 		}
@@ -219,7 +219,7 @@ func TestClusterVolumes(t *testing.T) {
 }
 
 func TestDelayHasItsMedianAndTail(t *testing.T) {
-	latency := scenarios.Latency{Median: time.Millisecond, P99: 3 * time.Millisecond}
+	latency := scenario.Latency{Median: time.Millisecond, P99: 3 * time.Millisecond}
 	for _, c := range []struct {
 		z    float64
 		want time.Duration
@@ -228,11 +228,11 @@ func TestDelayHasItsMedianAndTail(t *testing.T) {
 			t.Errorf("delay at z = %g: %v, want %v", c.z, got, c.want)
 		}
 	}
-	if got := Delay(scenarios.Latency{}, 3); got != 0 {
+	if got := Delay(scenario.Latency{}, 3); got != 0 {
 		t.Errorf("delay without a latency: %v", got)
 	}
-	near := &scenarios.Hardware{RTTSameRack: scenarios.Latency{Median: 1, P99: 2}, RTTCrossRack: scenarios.Latency{Median: 10, P99: 20}}
-	far := &scenarios.Hardware{RTTSameRack: scenarios.Latency{Median: 5, P99: 6}, RTTCrossRack: scenarios.Latency{Median: 7, P99: 9}}
+	near := &scenario.Hardware{RTTSameRack: scenario.Latency{Median: 1, P99: 2}, RTTCrossRack: scenario.Latency{Median: 10, P99: 20}}
+	far := &scenario.Hardware{RTTSameRack: scenario.Latency{Median: 5, P99: 6}, RTTCrossRack: scenario.Latency{Median: 7, P99: 9}}
 	if got := RTT(near, far, true); got != far.RTTSameRack {
 		t.Errorf("same rack: %v", got)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -23,7 +23,7 @@ type Machines struct {
 
 // A machine says which resources a broker uses.
 type machine struct {
-	hardware                 scenarios.Hardware
+	hardware                 scenario.Hardware
 	cpu, networkers, workers int // in pools
 	in, out                  int // in links
 	disk, stream             int // in disks, and in that disk
@@ -37,7 +37,7 @@ type machine struct {
 
 // NewMachines builds the machines of brokers, idle and with full credits. Until
 // SetThreads says otherwise a broker has as many threads as processors.
-func NewMachines(brokers []scenarios.Broker) Machines {
+func NewMachines(brokers []scenario.Broker) Machines {
 	var m Machines
 	for i := range brokers {
 		m.add(brokers, i)
@@ -45,9 +45,9 @@ func NewMachines(brokers []scenarios.Broker) Machines {
 	return m
 }
 
-func (m *Machines) add(brokers []scenarios.Broker, b int) {
+func (m *Machines) add(brokers []scenario.Broker, b int) {
 	h := brokers[b].Hardware
-	first, sharers, place := scenarios.Alike(brokers, b)
+	first, sharers, place := scenario.Alike(brokers, b)
 	next := machine{hardware: *h, slow: 1, ownCPU: !h.CPUShared, ownNetwork: !h.NetworkShared}
 	switch {
 	case h.CPUShared && first < b:
@@ -112,7 +112,7 @@ func (m *Machines) SetFlusher(b int, phase time.Duration) {
 }
 
 // Hardware is the profile of broker b; it must not be changed.
-func (m *Machines) Hardware(b int) *scenarios.Hardware { return &m.brokers[b].hardware }
+func (m *Machines) Hardware(b int) *scenario.Hardware { return &m.brokers[b].hardware }
 
 // RequestCost is the processor time of broker b for a request that moves bytes,
 // in or out: the profile's CPUPerRequest and CPUPerMB, longer by what brokers' own
@@ -128,7 +128,7 @@ func (m *Machines) RequestCost(b int, bytes unit.Bytes) time.Duration {
 const ThreadShare = 4
 
 // ThreadTime is how long those threads work on a large request on an idle machine.
-func ThreadTime(h *scenarios.Hardware, bytes unit.Bytes) time.Duration {
+func ThreadTime(h *scenario.Hardware, bytes unit.Bytes) time.Duration {
 	return max(1, h.CPUPerRequest+time.Duration(float64(h.CPUPerMB)*float64(bytes)/float64(unit.MB)/ThreadShare))
 }
 

@@ -5,18 +5,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // laptop is three containers that share everything.
-func laptop() []scenarios.Broker {
+func laptop() []scenario.Broker {
 	h := testDisk()
 	h.Cores, h.CPUShared, h.NetworkShared, h.DiskShared = 2, true, true, true
-	brokers := make([]scenarios.Broker, 3)
+	brokers := make([]scenario.Broker, 3)
 	for i := range brokers {
-		brokers[i] = scenarios.Broker{ID: i + 1, Hardware: h}
+		brokers[i] = scenario.Broker{ID: i + 1, Hardware: h}
 	}
 	return brokers
 }
@@ -73,12 +73,12 @@ func TestMachinesOfTheirOwn(t *testing.T) {
 func TestRequestCost(t *testing.T) {
 	h := testDisk()
 	h.Cores, h.CPUPerMB, h.CPUPerRequest = 2, 6*time.Millisecond, 60*time.Microsecond
-	m := NewMachines([]scenarios.Broker{{Hardware: h}})
+	m := NewMachines([]scenario.Broker{{Hardware: h}})
 	if got, want := m.RequestCost(0, 500*unit.KB), 3060*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost of a request of 500 KB: %v, want %v", got, want)
 	}
 	h.CPUIdle = 0.5 // a quarter of the processors: work takes 4/3 as long
-	m = NewMachines([]scenarios.Broker{{Hardware: h}})
+	m = NewMachines([]scenario.Broker{{Hardware: h}})
 	if got, want := m.RequestCost(0, 500*unit.KB), 4080*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost beside background work: %v, want %v", got, want)
 	}
@@ -113,7 +113,7 @@ func TestRequestCost(t *testing.T) {
 func TestUsageIsOfBrokersOnly(t *testing.T) {
 	h := testDisk()
 	h.Cores, h.CPUOther = 2, 0.5
-	m := NewMachines([]scenarios.Broker{{Hardware: h}})
+	m := NewMachines([]scenario.Broker{{Hardware: h}})
 	m.ServeIO(0, 0, time.Duration(float64(time.Second)*m.Stretch(0)))
 	m.ServeClient(0, 0, time.Second)
 	if got := m.Usage(2*second, 0).Utilization(CPU, Usage{}); math.Abs(got-0.25) > 1e-9 {

@@ -3,7 +3,7 @@ package impact
 import (
 	"context"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // addChances adds what depends on what was under way at the instant of the first fault, with
@@ -33,10 +33,10 @@ func (m *Market) addChances(ctx context.Context, incident *Incident, outcomes []
 }
 
 // atOnce says whether all faults of brokers are of some kinds and come at one instant.
-func atOnce(faults []scenarios.Fault, kinds func(scenarios.Fault) bool) bool {
+func atOnce(faults []scenario.Fault, kinds func(scenario.Fault) bool) bool {
 	some := false
 	for i := range faults {
-		if faults[i].Kind == scenarios.ControllerCrash {
+		if faults[i].Kind == scenario.ControllerCrash {
 			continue
 		}
 		if !kinds(faults[i]) || faults[i].At != faults[0].At {
@@ -49,11 +49,11 @@ func atOnce(faults []scenarios.Fault, kinds func(scenarios.Fault) bool) bool {
 
 // silent says whether a fault lets a leader go on later as if nothing had been: it acknowledges
 // then what clients have sent it.
-func silent(f scenarios.Fault) bool { return f.Kind == scenarios.BrokerPause }
+func silent(f scenario.Fault) bool { return f.Kind == scenario.BrokerPause }
 
 // sudden says whether a fault ends a leader's process without a word.
-func sudden(f scenarios.Fault) bool {
-	return f.Kind == scenarios.BrokerCrash || f.Kind == scenarios.MachineLoss || f.Kind == scenarios.DiskLoss
+func sudden(f scenario.Fault) bool {
+	return f.Kind == scenario.BrokerCrash || f.Kind == scenario.MachineLoss || f.Kind == scenario.DiskLoss
 }
 
 // strand lets readers of a silent leader wait for what was written and not read when it fell silent, by

@@ -7,16 +7,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // clients are the kinds of clients of one topic: those that are alike count as one.
 type clients struct {
-	producers []scenarios.Producer // with the instances and the highest rate of all of the kind
-	writers   []int                // the kind of each producer that writes to the topic, in their order
-	instances int                  // of all producers
-	groups    []scenarios.Group
+	producers []scenario.Producer // with the instances and the highest rate of all of the kind
+	writers   []int               // the kind of each producer that writes to the topic, in their order
+	instances int                 // of all producers
+	groups    []scenario.Group
 	readers   []int         // the kind of each group that reads it, in their order
 	patience  time.Duration // how long one of them waits for a silent broker
 	// metadataAge is after how long the last producer asks who leads, if nothing fails.
@@ -24,8 +24,8 @@ type clients struct {
 }
 
 // clientsOf are those of each topic of a day.
-func clientsOf(spec *scenarios.Spec) []clients {
-	topics, copiers := make([]clients, len(spec.Topics)), make([]*scenarios.Producer, len(spec.Topics))
+func clientsOf(spec *scenario.Spec) []clients {
+	topics, copiers := make([]clients, len(spec.Topics)), make([]*scenario.Producer, len(spec.Topics))
 	for i := range spec.Groups {
 		if w := spec.Groups[i].Writer; w != nil {
 			copiers[w.Topic] = w
@@ -37,7 +37,7 @@ func clientsOf(spec *scenarios.Spec) []clients {
 			if w := copiers[t]; w != nil && !slices.Contains(p.Writes(), t) {
 				p.Client, p.Config, p.Instances, p.CommitEvery = w.Client, w.Config, w.Instances, w.CommitEvery
 			}
-			p.Rate = scenarios.Curve{Shape: scenarios.ConstantRate, Peak: highest(&p.Rate) / unit.Rate(len(p.Writes())), Weekend: 1}
+			p.Rate = scenario.Curve{Shape: scenario.ConstantRate, Peak: highest(&p.Rate) / unit.Rate(len(p.Writes())), Weekend: 1}
 			topics[t].write(p)
 		}
 	}
@@ -51,17 +51,17 @@ func clientsOf(spec *scenarios.Spec) []clients {
 
 // write adds a producer. Its buffer never fills, its records do not expire and it has no quota: the day counts
 // those.
-func (c *clients) write(p scenarios.Producer) {
+func (c *clients) write(p scenario.Producer) {
 	p.Name, p.Topic, p.Topics, p.Standby, p.Settings, p.Options = "", 0, nil, nil, nil, nil
-	p.Config.BufferMemory, p.Config.BufferRecords = scenarios.Unbounded, scenarios.Unbounded
-	p.Config.MaxBlock, p.Config.DeliveryTimeout, p.Config.Quota = scenarios.Forever, scenarios.Forever, scenarios.Quota{}
-	if p.Arrivals == scenarios.Published { // a slice has no requests
-		p.Arrivals = scenarios.Poisson
+	p.Config.BufferMemory, p.Config.BufferRecords = scenario.Unbounded, scenario.Unbounded
+	p.Config.MaxBlock, p.Config.DeliveryTimeout, p.Config.Quota = scenario.Forever, scenario.Forever, scenario.Quota{}
+	if p.Arrivals == scenario.Published { // a slice has no requests
+		p.Arrivals = scenario.Poisson
 	}
 	if p.Keys.Count > 0 {
-		p.Keys = scenarios.Keys{Count: manyKeys}
+		p.Keys = scenario.Keys{Count: manyKeys}
 	}
-	kind := slices.IndexFunc(c.producers, func(o scenarios.Producer) bool {
+	kind := slices.IndexFunc(c.producers, func(o scenario.Producer) bool {
 		o.Instances, o.Rate = p.Instances, p.Rate
 		return reflect.DeepEqual(o, p)
 	})
@@ -82,13 +82,13 @@ func (c *clients) write(p scenarios.Producer) {
 const manyKeys = 10_000
 
 // read adds a group. Its members process at once and are not disturbed.
-func (c *clients) read(g scenarios.Group) {
+func (c *clients) read(g scenario.Group) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
 	g.Concurrency, g.MembersAreConsumers = 0, false
-	g.Processing = scenarios.Processing{Distribution: scenarios.FixedTime, Threads: 1}
-	g.Config.SessionTimeout, g.Config.Quota = undisturbed, scenarios.Quota{}
-	kind := slices.IndexFunc(c.groups, func(o scenarios.Group) bool { return reflect.DeepEqual(o, g) })
+	g.Processing = scenario.Processing{Distribution: scenario.FixedTime, Threads: 1}
+	g.Config.SessionTimeout, g.Config.Quota = undisturbed, scenario.Quota{}
+	kind := slices.IndexFunc(c.groups, func(o scenario.Group) bool { return reflect.DeepEqual(o, g) })
 	if kind < 0 {
 		kind = len(c.groups)
 		c.groups = append(c.groups, g)
@@ -98,7 +98,7 @@ func (c *clients) read(g scenarios.Group) {
 }
 
 // highest is the peak of a curve, and never 0: shares of it are taken.
-func highest(c *scenarios.Curve) unit.Rate {
+func highest(c *scenario.Curve) unit.Rate {
 	peak := max(c.Peak, 1e-9)
 	for _, p := range c.Points {
 		peak = max(peak, p.Rate)
@@ -127,17 +127,17 @@ func (c *clients) large() int {
 
 // unconfirmed says whether a writer waits for its leader only.
 func (c *clients) unconfirmed() bool {
-	return slices.ContainsFunc(c.producers, func(p scenarios.Producer) bool { return p.Config.Acks == scenarios.AcksLeader })
+	return slices.ContainsFunc(c.producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
 }
 
 // confirmed says whether a writer waits for all copies in sync.
 func (c *clients) confirmed() bool {
-	return slices.ContainsFunc(c.producers, func(p scenarios.Producer) bool { return p.Config.Acks == scenarios.AcksAll })
+	return slices.ContainsFunc(c.producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
 }
 
 // steer says whether one chooses partitions itself, and waits for none but the leader's log.
 func (c *clients) steer() bool {
-	return slices.ContainsFunc(c.producers, func(p scenarios.Producer) bool {
-		return p.Keys.Count == 0 && p.Config.Acks != scenarios.AcksAll
+	return slices.ContainsFunc(c.producers, func(p scenario.Producer) bool {
+		return p.Keys.Count == 0 && p.Config.Acks != scenario.AcksAll
 	})
 }

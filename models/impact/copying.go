@@ -5,7 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -43,10 +44,10 @@ func (c Copy) rounded() Copy {
 
 // ballast makes a quiet slice one in which broker 2, which follows all of the topic, copies another one under a throttle: from
 // broker 1, which leads all of it, and from others. Where live records have a fetcher of their own, the two change places.
-func ballast(spec *scenarios.Spec, copied Copy) {
+func ballast(spec *scenario.Spec, copied Copy) {
 	c, live := &spec.Clusters[0], &spec.Topics[0]
 	if len(c.Brokers) == 1 {
-		c.Brokers = append(c.Brokers, scenarios.Broker{ID: 2, Rack: c.Brokers[0].Rack, Hardware: c.Brokers[0].Hardware})
+		c.Brokers = append(c.Brokers, scenario.Broker{ID: 2, Rack: c.Brokers[0].Rack, Hardware: c.Brokers[0].Hardware})
 	}
 	replicas := make([]int, live.ReplicationFactor)
 	for i := range replicas {
@@ -67,15 +68,15 @@ func ballast(spec *scenarios.Spec, copied Copy) {
 	}
 	c.Config.ReplicaFetchers = copied.Fetchers
 	topic.Partitions = len(topic.Assignment)
-	topic.Config.MaxMessageBytes, topic.Config.FlushMessages = 2*ballastRecord, scenarios.Unbounded
+	topic.Config.MaxMessageBytes, topic.Config.FlushMessages = 2*ballastRecord, scenario.Unbounded
 	h := c.Brokers[0].Hardware
 	written := min(h.NetworkBase, h.DiskWrite) / 2 // which leaves no backlog
 	rate, takes := unit.Rate(written)/unit.Rate(ballastRecord), written.TimeFor(unit.Bytes(1.25*float64(copied.Rate)*copyingTime.Seconds())+unit.Bytes(topic.Partitions)*ballastRecord)
-	writer := scenarios.Producer{
-		Name: "ballast", Topic: 1, Instances: 1, Arrivals: scenarios.Even, Client: scenarios.Java, Partitioner: scenarios.DefaultPartitioner,
-		RecordSize: scenarios.RecordSize{Mean: ballastRecord, P99: ballastRecord, Fixed: true}, Keys: scenarios.Keys{Count: manyKeys},
-		Rate:   scenarios.Curve{Shape: scenarios.StepRate, Weekend: 1, Points: []scenarios.RatePoint{{Rate: rate}, {At: takes}}},
-		Config: scenarios.UsualProducer(),
+	writer := scenario.Producer{
+		Name: "ballast", Topic: 1, Instances: 1, Arrivals: scenario.Even, Client: scenario.Java, Partitioner: scenario.DefaultPartitioner,
+		RecordSize: scenario.RecordSize{Mean: ballastRecord, P99: ballastRecord, Fixed: true}, Keys: scenario.Keys{Count: manyKeys},
+		Rate:   scenario.Curve{Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{Rate: rate}, {At: takes}}},
+		Config: kafkaconfig.UsualProducer(),
 	}
 	spec.Topics, spec.Producers = append(spec.Topics, topic), append(spec.Producers, writer)
 	throttle := copied.Rate
@@ -85,19 +86,19 @@ func ballast(spec *scenarios.Spec, copied Copy) {
 		follower := *h
 		follower.NetworkBase = min(h.NetworkBurst, copied.Rate+liveBytes(spec))
 		follower.NetworkBurst = follower.NetworkBase
-		c.Brokers[1].Hardware, throttle = &follower, scenarios.Unthrottled
+		c.Brokers[1].Hardware, throttle = &follower, scenario.Unthrottled
 	}
 	begins := max(takes+time.Second, settling)
-	spec.Faults = []scenarios.Fault{{
-		At: begins, Kind: scenarios.Reassign, Duration: scenarios.Forever, Topic: -1,
-		Move: &scenarios.Move{Throttle: throttle, Topics: []int{1}, Onto: []int{onto}},
+	spec.Faults = []scenario.Fault{{
+		At: begins, Kind: scenario.Reassign, Duration: scenario.Forever, Topic: -1,
+		Move: &scenario.Move{Throttle: throttle, Topics: []int{1}, Onto: []int{onto}},
 	}}
 	spec.Warmup = begins + c.Config.ReplicaFetchBackoff // a follower that asks before its leader knows of it waits so long
 	spec.Duration = spec.Warmup + copyingTime
 }
 
 // liveBytes is the traffic of the producers whose latency is sampled.
-func liveBytes(spec *scenarios.Spec) (sum unit.ByteRate) {
+func liveBytes(spec *scenario.Spec) (sum unit.ByteRate) {
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; p.Topic == 0 {
 			sum += unit.ByteRate(float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio)

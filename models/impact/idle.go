@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -33,7 +33,7 @@ func (m *Market) Idle(ctx context.Context, topic, group int, rate, highest unit.
 }
 
 // idleIn is that chance in runs of a slice, whose members have equally many partitions, one behind the other.
-func idleIn(runs []quietRun, spec *scenarios.Spec) float64 {
+func idleIn(runs []quietRun, spec *scenario.Spec) float64 {
 	each, wait := spec.Topics[0].Partitions/spec.Groups[0].Members, spec.Groups[0].Config.FetchMaxWait
 	idle, all := time.Duration(0), time.Duration(0)
 	for i := range runs {

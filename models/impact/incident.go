@@ -10,7 +10,7 @@ package impact
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -22,7 +22,7 @@ type Incident struct {
 	// a few with the lowest numbers stand for all in Classes; the others are there for clients
 	// that ask any broker and find a dead one. TargetEach stands for all brokers that are not
 	// the incident's.
-	Faults  []scenarios.Fault
+	Faults  []scenario.Fault
 	Brokers int       // that they hit
 	Rate    unit.Rate // records a second and partition
 	Busy    float64   // the share of the machines' busiest resource that other load takes
@@ -73,12 +73,12 @@ type Read struct {
 }
 
 // A Span is a time since the first fault's beginning; none has equal ends, and what never ends ends at
-// scenarios.Forever.
+// scenario.Forever.
 type Span struct{ From, To time.Duration }
 
 // length is for how long it lasts: Forever where it has no end.
 func (s Span) length() time.Duration {
-	if s.To == scenarios.Forever {
+	if s.To == scenario.Forever {
 		return s.To
 	}
 	return s.To - s.From

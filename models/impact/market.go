@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Options are the choices of a market.
@@ -43,7 +43,7 @@ const (
 // goroutines: a price is bought when the first one asks, once, and is the same whoever that
 // was.
 type Market struct {
-	spec      *scenarios.Spec
+	spec      *scenario.Spec
 	incidents int
 	highest   int // 2^highest records a second and partition are simulated at most
 	named     map[time.Duration]bool
@@ -61,13 +61,13 @@ type Market struct {
 // A lot is one price: incidents, each of which is simulated when the first one draws it.
 type lot struct {
 	order order // the first that it was bought for: all others mean the same partitions
-	spec  *scenarios.Spec
+	spec  *scenario.Spec
 	plane *batch.Plane
 	views shelf[batch.View] // by number
 }
 
 // NewMarket returns the market of a day, which it does not change.
-func NewMarket(spec *scenarios.Spec, options Options) *Market {
+func NewMarket(spec *scenario.Spec, options Options) *Market {
 	incidents := options.Incidents
 	if incidents == 0 {
 		incidents = defaultIncidents

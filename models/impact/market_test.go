@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -34,7 +35,7 @@ consumers:
   - {group: others, topics: [alike], members: 1, processing: {time: 2 ms}, client: java}
 `
 
-func parsed(tb testing.TB, text string) *scenarios.Spec {
+func parsed(tb testing.TB, text string) *scenario.Spec {
 	tb.Helper()
 	spec, problems := scenarios.Parse("day.yaml", []byte(text), nil)
 	if len(problems) > 0 {
@@ -52,9 +53,9 @@ const (
 func crash(topic int, rate unit.Rate, away time.Duration) Incident {
 	return Incident{
 		Topic: topic, Brokers: 1, Rate: rate, Classes: []Class{leads, follows},
-		Faults: []scenarios.Fault{{
-			At: 12 * time.Hour, Kind: scenarios.BrokerCrash, Duration: away,
-			Target: scenarios.Target{Kind: scenarios.TargetBroker, Node: 1},
+		Faults: []scenario.Fault{{
+			At: 12 * time.Hour, Kind: scenario.BrokerCrash, Duration: away,
+			Target: scenario.Target{Kind: scenario.TargetBroker, Node: 1},
 		}},
 	}
 }
@@ -262,9 +263,9 @@ func valueOf(t *testing.T, r *result.Replication, name string) float64 {
 // TestWordsCountWhatBreaksAlike: a lost rack is one thing and not a list.
 func TestWordsCountWhatBreaksAlike(t *testing.T) {
 	t.Parallel()
-	dies := scenarios.Fault{Kind: scenarios.BrokerCrash}
-	later := scenarios.Fault{Kind: scenarios.BrokerCrash, At: 5 * time.Second}
-	if got, want := Words([]scenarios.Fault{dies, dies, dies, later}), "a broker dies (3 at once); a broker dies, 5s later"; got != want {
+	dies := scenario.Fault{Kind: scenario.BrokerCrash}
+	later := scenario.Fault{Kind: scenario.BrokerCrash, At: 5 * time.Second}
+	if got, want := Words([]scenario.Fault{dies, dies, dies, later}), "a broker dies (3 at once); a broker dies, 5s later"; got != want {
 		t.Errorf("words are %q, want %q", got, want)
 	}
 }

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // An order is an incident in the steps that prices are kept in.
 type order struct {
 	topic   int
-	faults  []scenarios.Fault
+	faults  []scenario.Fault
 	brokers int // that are hit
 	classes []Class
 	rack    bool          // they stand in one rack
@@ -62,8 +62,8 @@ type steps struct {
 func (m *Market) steps(incident *Incident, t *timeline) steps {
 	low := order{topic: incident.Topic, faults: t.faults, classes: m.classesOf(incident), load: timesLoad, busy: busyStep(incident.Busy), calm: t.calm}
 	low.brokers, low.rack = m.hit(incident)
-	low.faults = slices.DeleteFunc(low.faults, func(f scenarios.Fault) bool {
-		return f.Target.Kind == scenarios.TargetBroker && f.Target.Node > low.brokers
+	low.faults = slices.DeleteFunc(low.faults, func(f scenario.Fault) bool {
+		return f.Target.Kind == scenario.TargetBroker && f.Target.Node > low.brokers
 	})
 	clients := &m.topics[incident.Topic]
 	if clients.large() > 0 && slices.ContainsFunc(low.faults, silent) { // else they are made smaller
@@ -170,9 +170,9 @@ func (m *Market) check(incident *Incident) error {
 	}
 	for i := range incident.Faults {
 		switch kind := incident.Faults[i].Kind; kind { //nolint:exhaustive // the others are clients' or settings'
-		case scenarios.BrokerCrash, scenarios.BrokerStop, scenarios.BrokerPause, scenarios.MachineLoss, scenarios.DiskLoss,
-			scenarios.ControllerCrash, scenarios.NetworkPartition:
-		case scenarios.NetworkDelay, scenarios.NetworkLoss, scenarios.SlowDisk:
+		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss,
+			scenario.ControllerCrash, scenario.NetworkPartition:
+		case scenario.NetworkDelay, scenario.NetworkLoss, scenario.SlowDisk:
 			return fmt.Errorf("not yet supported: a day with the fault %s, which makes requests slower and not impossible; simulate some minutes around it with --plane batch", kind)
 		default:
 			return fmt.Errorf("not yet supported: a day with the fault %s", kind)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // outcome is what a simulated incident did to a class, for groups of these kinds.
@@ -87,8 +87,8 @@ func (t *timeline) span(g batch.Gap) Span {
 	}
 	// A gap begins with the last answer, a moment before the fault that is its reason.
 	from := max(0, g.From-t.calm)
-	span := Span{max(0, t.asked(from+answered)-answered), scenarios.Forever}
-	if g.To != scenarios.Forever {
+	span := Span{max(0, t.asked(from+answered)-answered), scenario.Forever}
+	if g.To != scenario.Forever {
 		span.To = t.asked(g.To - t.calm)
 	}
 	return span
@@ -111,7 +111,7 @@ func (t *timeline) lag(read *batch.ReadView, stall batch.Gap) Span {
 // for good.
 func (t *timeline) length(p *batch.PartitionView, simulated time.Duration, so func(batch.PartitionState) bool) time.Duration {
 	if so(p.Held[len(p.Held)-1]) {
-		return scenarios.Forever
+		return scenario.Forever
 	}
 	return max(0, simulated+t.passed(p, so))
 }
@@ -203,7 +203,7 @@ func (o *Outcome) approach(to *Outcome, share float64) {
 }
 
 func approach(d *time.Duration, to time.Duration, share float64) {
-	if *d != scenarios.Forever && to != scenarios.Forever {
+	if *d != scenario.Forever && to != scenario.Forever {
 		*d += time.Duration(min(share, 1) * float64(to-*d))
 	} else if share >= 0.5 {
 		*d = to

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -105,7 +105,7 @@ func watch(ctx context.Context, runner *batch.Runner, i int) (quietRun, error) {
 }
 
 // quietOf puts the runs of a slice together.
-func quietOf(spec *scenarios.Spec, runs []quietRun) *Quiet {
+func quietOf(spec *scenario.Spec, runs []quietRun) *Quiet {
 	for i := range runs { // clients use only the first topic; a second one is the data that a reassignment copies
 		runs[i].underWay = runs[i].underWay[:spec.Topics[0].Partitions]
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestReadersOfALostRackGoOnBeforeItReturns: clients that try to reach a machine which is
@@ -19,8 +19,8 @@ func TestReadersOfALostRackGoOnBeforeItReturns(t *testing.T) {
 	lost.Brokers = 3
 	lost.Faults = nil
 	for node := 1; node <= 3; node++ {
-		lost.Faults = append(lost.Faults, scenarios.Fault{
-			At: 12 * time.Hour, Kind: scenarios.MachineLoss, Duration: time.Hour, Target: scenarios.Target{Kind: scenarios.TargetBroker, Node: node},
+		lost.Faults = append(lost.Faults, scenario.Fault{
+			At: 12 * time.Hour, Kind: scenario.MachineLoss, Duration: time.Hour, Target: scenario.Target{Kind: scenario.TargetBroker, Node: node},
 		})
 	}
 	for i := range m.Incidents() {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -59,7 +59,7 @@ func restStep(rate, highest unit.Rate) unit.Rate {
 }
 
 // rest is the price of a slice.
-func (m *Market) rest(ctx context.Context, spec *scenarios.Spec) (*Rest, error) {
+func (m *Market) rest(ctx context.Context, spec *scenario.Spec) (*Rest, error) {
 	return m.rests.get(ctx, meaning(spec), func(ctx context.Context) (*Rest, error) {
 		runs, err := run(ctx, &m.bureau, "readers at rest", spec, func(ctx context.Context, r *batch.Runner, i int) (quietRun, error) {
 			out, err := r.Run(ctx, i)
@@ -79,7 +79,7 @@ func (m *Market) rest(ctx context.Context, spec *scenarios.Spec) (*Rest, error) 
 
 // restSlice has members that work as in the day, on as many partitions each. Where they have more records than
 // can be simulated, each stands for several.
-func (m *Market) restSlice(topic, group int, rate unit.Rate, busy int) (slice *scenarios.Spec, times float64) {
+func (m *Market) restSlice(topic, group int, rate unit.Rate, busy int) (slice *scenario.Spec, times float64) {
 	t := m.spec.Topics[topic]
 	g := m.spec.Groups[group]
 	working := m.working(topic, group, rate)
@@ -93,11 +93,11 @@ func (m *Market) restSlice(topic, group int, rate unit.Rate, busy int) (slice *s
 	lasts := max(restTime, m.longestTransaction(topic, &g))
 	runs := restRecords / (float64(all) * (settling + lasts).Seconds())
 	times = max(1, 1/runs)
-	spec := &scenarios.Spec{
+	spec := &scenario.Spec{
 		Name: "rest", Source: "slice", Warmup: settling, Duration: settling + lasts, Drain: time.Minute, Replications: min(max(1, int(runs)), restRuns),
 		Seed:      rng.Derive(m.spec.Seed, o.breaks()),
-		Clusters:  []scenarios.Cluster{m.sliceCluster(m.spec.Topics[topic].Cluster, brokers, busy)},
-		Topics:    []scenarios.Topic{t},
+		Clusters:  []scenario.Cluster{m.sliceCluster(m.spec.Topics[topic].Cluster, brokers, busy)},
+		Topics:    []scenario.Topic{t},
 		Producers: m.sliceProducers(&o, all/unit.Rate(times)),
 	}
 	// Clients fill a batch for one partition, then for another: how much comes to a member at once
@@ -107,13 +107,13 @@ func (m *Market) restSlice(topic, group int, rate unit.Rate, busy int) (slice *s
 	}
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "group", 0, []int{0}, members, nil, nil
 	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, patient(g.Config)
-	g.Config.Quota, g.Concurrency, g.MembersAreConsumers = scenarios.Quota{}, 0, false
-	spec.Groups, spec.Services = []scenarios.Group{g}, m.servicesOf(&g)
+	g.Config.Quota, g.Concurrency, g.MembersAreConsumers = scenario.Quota{}, 0, false
+	spec.Groups, spec.Services = []scenario.Group{g}, m.servicesOf(&g)
 	return spec, times
 }
 
 // longestTransaction is how long an open transaction can hold back a group that reads a topic.
-func (m *Market) longestTransaction(topic int, g *scenarios.Group) (longest time.Duration) {
+func (m *Market) longestTransaction(topic int, g *scenario.Group) (longest time.Duration) {
 	if !g.Config.ReadCommitted {
 		return 0
 	}

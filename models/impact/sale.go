@@ -12,7 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // receipts are the incidents that a day has drawn, whoever had them simulated.
@@ -71,9 +71,9 @@ func (l *lot) receipt(views map[int]*batch.View) result.Incident {
 // A Replay is a simulated incident, as a replication of a scenario: so it can be followed event by
 // event.
 type Replay struct {
-	Spec   *scenarios.Spec
-	Named  *scenarios.Spec // the same, with the names that the day has for its topic and clients
-	Number int             // of the replication, from 0
+	Spec   *scenario.Spec
+	Named  *scenario.Spec // the same, with the names that the day has for its topic and clients
+	Number int            // of the replication, from 0
 }
 
 // Replay is the simulated incident that a draw stands for.
@@ -97,7 +97,7 @@ func (m *Market) Replay(ctx context.Context, incident Incident, draw int) (*Repl
 
 // called gives a slice the names of the day's topic, of the first of its clients of each kind, and of the
 // rack where the incident began.
-func (m *Market) called(slice scenarios.Spec, incident *Incident) *scenarios.Spec {
+func (m *Market) called(slice scenario.Spec, incident *Incident) *scenario.Spec {
 	topic := incident.Topic
 	slice.Topics, slice.Producers, slice.Groups = slices.Clone(slice.Topics), slices.Clone(slice.Producers), slices.Clone(slice.Groups)
 	slice.Topics[0].Name = m.spec.Topics[topic].Name
@@ -132,7 +132,7 @@ func (m *Market) called(slice scenarios.Spec, incident *Incident) *scenarios.Spe
 
 // Words say what breaks: "a broker dies (4 at once)", or "a broker dies; a broker is paused for
 // 15s, 5s later".
-func Words(faults []scenarios.Fault) string {
+func Words(faults []scenario.Fault) string {
 	var said []string
 	for i := 0; i < len(faults); {
 		text, alike := deed(&faults[i]), 1
@@ -152,21 +152,21 @@ func Words(faults []scenarios.Fault) string {
 }
 
 // deed is what one fault does.
-func deed(f *scenarios.Fault) string {
+func deed(f *scenario.Fault) string {
 	switch f.Kind { //nolint:exhaustive // the others have no price
-	case scenarios.BrokerCrash:
+	case scenario.BrokerCrash:
 		return "a broker dies"
-	case scenarios.BrokerStop:
+	case scenario.BrokerStop:
 		return "a broker is stopped"
-	case scenarios.BrokerPause:
+	case scenario.BrokerPause:
 		return "a broker is paused " + lasting(f.Duration)
-	case scenarios.MachineLoss:
+	case scenario.MachineLoss:
 		return "a broker's machine is lost"
-	case scenarios.DiskLoss:
+	case scenario.DiskLoss:
 		return "a broker loses its disks"
-	case scenarios.NetworkPartition:
+	case scenario.NetworkPartition:
 		return "a broker is cut off " + lasting(f.Duration)
-	case scenarios.ControllerCrash:
+	case scenario.ControllerCrash:
 		return "a controller dies"
 	default:
 		return strings.ReplaceAll(f.Kind.String(), "_", " ")
@@ -174,7 +174,7 @@ func deed(f *scenarios.Fault) string {
 }
 
 func lasting(d time.Duration) string {
-	if d == scenarios.Forever {
+	if d == scenario.Forever {
 		return "for good"
 	}
 	return fmt.Sprintf("for %v", d)

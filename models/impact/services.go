@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Steady is how the day's services fare in a state. Acks are those of timelapse.Day.
@@ -17,7 +17,7 @@ func (m *Market) Steady(ctx context.Context, plan *timelapse.Plan, state *timela
 }
 
 // servicesOf are the day's services for a slice in which a group calls them. None of those that it reaches publishes.
-func (m *Market) servicesOf(g *scenarios.Group) (all []scenarios.Service) {
+func (m *Market) servicesOf(g *scenario.Group) (all []scenario.Service) {
 	if len(g.Processing.Calls) == 0 {
 		return nil
 	}

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -19,7 +19,7 @@ type bureau struct {
 
 // run runs each replication of a slice once and gives it to one. The error is that of the first
 // one that failed.
-func run[T any](ctx context.Context, b *bureau, what string, spec *scenarios.Spec,
+func run[T any](ctx context.Context, b *bureau, what string, spec *scenario.Spec,
 	one func(ctx context.Context, runner *batch.Runner, i int) (T, error),
 ) ([]T, error) {
 	plane, err := batch.New(spec)

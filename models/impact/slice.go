@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -53,7 +53,7 @@ const (
 
 // slice is the scenario that stands for an order: what a partition of each class meets, on as
 // few brokers as it takes. Its names are its own, so that alike topics share a price.
-func (m *Market) slice(o *order) *scenarios.Spec {
+func (m *Market) slice(o *order) *scenario.Spec {
 	day := &m.spec.Topics[o.topic]
 	cluster := m.sliceCluster(day.Cluster, o.brokers+day.ReplicationFactor, o.busy)
 	if racks := cluster.Racks(); o.rack && len(racks) > 1 {
@@ -66,19 +66,19 @@ func (m *Market) slice(o *order) *scenarios.Spec {
 	}
 	topic := *day
 	topic.Name, topic.Cluster, topic.Settings = "topic", 0, nil
-	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenarios.Forever, scenarios.Unbounded // the day's
+	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // the day's
 	topic.Assignment = o.assignment(topic.ReplicationFactor)
 	topic.Partitions = len(topic.Assignment)
-	spec := &scenarios.Spec{
+	spec := &scenario.Spec{
 		Name: "slice", Source: "slice", Warmup: o.calm, Drain: time.Minute, Replications: 1,
 		Seed:     rng.Derive(m.spec.Seed, o.breaks()),
-		Clusters: []scenarios.Cluster{cluster}, Topics: []scenarios.Topic{topic},
+		Clusters: []scenario.Cluster{cluster}, Topics: []scenario.Topic{topic},
 		Producers: m.sliceProducers(o, o.rate()*unit.Rate(topic.Partitions)),
 		Groups:    m.sliceGroups(o.topic, topic.Partitions),
 	}
 	for _, f := range o.faults {
 		f.At += o.calm
-		f.Between = [2][]scenarios.Target{o.others(f.Between[0], len(cluster.Brokers)), o.others(f.Between[1], len(cluster.Brokers))}
+		f.Between = [2][]scenario.Target{o.others(f.Between[0], len(cluster.Brokers)), o.others(f.Between[1], len(cluster.Brokers))}
 		spec.Faults = append(spec.Faults, f)
 	}
 	if instants := batch.FaultInstants(spec.Faults); len(instants) > 0 {
@@ -88,15 +88,15 @@ func (m *Market) slice(o *order) *scenarios.Spec {
 }
 
 // others names the brokers for which TargetEach stands.
-func (o *order) others(side []scenarios.Target, brokers int) []scenarios.Target {
-	var named []scenarios.Target
+func (o *order) others(side []scenario.Target, brokers int) []scenario.Target {
+	var named []scenario.Target
 	for _, t := range side {
-		if t.Kind != scenarios.TargetEach {
+		if t.Kind != scenario.TargetEach {
 			named = append(named, t)
 			continue
 		}
 		for b := o.brokers + 1; b <= brokers; b++ {
-			named = append(named, scenarios.Target{Kind: scenarios.TargetBroker, Node: b})
+			named = append(named, scenario.Target{Kind: scenario.TargetBroker, Node: b})
 		}
 	}
 	return named
@@ -114,7 +114,7 @@ func (o *order) breaks() uint64 {
 }
 
 // spelled are targets field by field, so that one more field of a Target does not give all days and years other chances.
-func spelled(targets ...scenarios.Target) []string {
+func spelled(targets ...scenario.Target) []string {
 	words := make([]string, len(targets))
 	for i, t := range targets {
 		words[i] = fmt.Sprintf("{%s %d %d %d %d %d %d %d %s}", t.Kind, t.Cluster, t.Node, t.Topic, t.Partition, t.Group, t.Producer, t.Service, t.Rack)
@@ -124,7 +124,7 @@ func spelled(targets ...scenarios.Target) []string {
 
 // sliceCluster is the day's cluster with so many brokers. Its controllers are dedicated ones:
 // whether a fault hits one is for who asks to say.
-func (m *Market) sliceCluster(which, brokers, busy int) scenarios.Cluster {
+func (m *Market) sliceCluster(which, brokers, busy int) scenario.Cluster {
 	c := m.spec.Clusters[which]
 	c.Name, c.Settings, c.Operator = "", nil, nil
 	c.Controllers, c.Combined, c.Added = c.Voters(), 0, 0
@@ -136,9 +136,9 @@ func (m *Market) sliceCluster(which, brokers, busy int) scenarios.Cluster {
 	machine := *under(c.Brokers[0].Hardware, busy)
 	machine.Disk = 0 // the day's
 	brokers = max(brokers, min(len(c.Brokers), leastBrokers))
-	c.Brokers = make([]scenarios.Broker, brokers)
+	c.Brokers = make([]scenario.Broker, brokers)
 	for i := range c.Brokers {
-		c.Brokers[i] = scenarios.Broker{ID: i + 1, Rack: racks[i%len(racks)], Hardware: &machine}
+		c.Brokers[i] = scenario.Broker{ID: i + 1, Rack: racks[i%len(racks)], Hardware: &machine}
 	}
 	c.Config.OffsetsReplicationFactor = min(c.Config.OffsetsReplicationFactor, brokers)
 	c.Config.AutoLeaderRebalance = false // the day's, at its own raster
@@ -148,7 +148,7 @@ func (m *Market) sliceCluster(which, brokers, busy int) scenarios.Cluster {
 
 // under is a machine of which other load takes so many hundredths. That is taken off what it
 // can do, and not simulated.
-func under(h *scenarios.Hardware, busy int) *scenarios.Hardware {
+func under(h *scenario.Hardware, busy int) *scenario.Hardware {
 	if busy == 0 {
 		return h
 	}
@@ -200,7 +200,7 @@ func (o *order) samples(c Class) int {
 
 // sliceProducers are those that write to a topic, at this rate in all. They share it as in the
 // day, within a factor of √2, where that matters.
-func (m *Market) sliceProducers(o *order, rate unit.Rate) []scenarios.Producer {
+func (m *Market) sliceProducers(o *order, rate unit.Rate) []scenario.Producer {
 	writers := &m.topics[o.topic]
 	producers, share, total := slices.Clone(writers.producers), writers.share(), unit.Rate(0)
 	for i := range producers {
@@ -209,13 +209,13 @@ func (m *Market) sliceProducers(o *order, rate unit.Rate) []scenarios.Producer {
 		p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
 		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
 		if !o.volumes { // then topics differ in less: each partition gets its share of each
-			p.Rate.Peak, p.Keys = 1, scenarios.Keys{Count: manyKeys}
+			p.Rate.Peak, p.Keys = 1, scenario.Keys{Count: manyKeys}
 			p.Instances = 1 << bits.Len(uint(p.Instances-1))
 			size := unit.Bytes(1) << bits.Len64(uint64(p.RecordSize.Mean-1))
 			if !slices.ContainsFunc(o.faults, silent) { // sockets of a frozen broker hold so many bytes
 				size = min(size, mostBytes)
 			}
-			p.RecordSize = scenarios.RecordSize{Mean: size, Fixed: true}
+			p.RecordSize = scenario.RecordSize{Mean: size, Fixed: true}
 			p.RecordSize.P99 = p.RecordSize.Mean
 		}
 		total += p.Rate.Peak
@@ -227,7 +227,7 @@ func (m *Market) sliceProducers(o *order, rate unit.Rate) []scenarios.Producer {
 }
 
 // sliceGroups are those that read a topic, with a member for each partition.
-func (m *Market) sliceGroups(topic, partitions int) []scenarios.Group {
+func (m *Market) sliceGroups(topic, partitions int) []scenario.Group {
 	groups := slices.Clone(m.topics[topic].groups)
 	for i := range groups {
 		groups[i].Name, groups[i].Members = fmt.Sprintf("group-%d", i+1), partitions
@@ -237,7 +237,7 @@ func (m *Market) sliceGroups(topic, partitions int) []scenarios.Group {
 }
 
 // settled is a broker whose followers wait at their leader for the next record, as patient's consumers do.
-func settled(c scenarios.BrokerConfig) scenarios.BrokerConfig {
+func settled(c scenario.BrokerConfig) scenario.BrokerConfig {
 	if c.ReplicaFetchMinBytes <= 1 {
 		c.ReplicaFetchMinBytes, c.ReplicaFetchWaitMax = 1, max(c.ReplicaFetchWaitMax, min(usualWait, c.ReplicaLagTimeMax/2))
 	}
@@ -246,7 +246,7 @@ func settled(c scenarios.BrokerConfig) scenarios.BrokerConfig {
 
 // patient is a consumer that waits at a broker for the next record. One that asks again and again gets it no
 // sooner, and takes a thousand times the events.
-func patient(c scenarios.ConsumerConfig) scenarios.ConsumerConfig {
+func patient(c scenario.ConsumerConfig) scenario.ConsumerConfig {
 	if c.FetchMinBytes <= 1 {
 		c.FetchMinBytes, c.FetchMaxWait = 1, max(c.FetchMaxWait, usualWait)
 	}
@@ -255,7 +255,7 @@ func patient(c scenarios.ConsumerConfig) scenarios.ConsumerConfig {
 
 // meaning is all that a slice is: two that mean the same are one price. Its brokers are alike, and one tells of their
 // machines.
-func meaning(spec *scenarios.Spec) string {
+func meaning(spec *scenario.Spec) string {
 	cluster := spec.Clusters[0]
 	machine := cluster.Brokers[0].Hardware
 	cluster.Brokers = slices.Clone(cluster.Brokers)
@@ -263,7 +263,7 @@ func meaning(spec *scenarios.Spec) string {
 		cluster.Brokers[i].Hardware = nil
 	}
 	short := *spec
-	short.Clusters = []scenarios.Cluster{cluster}
+	short.Clusters = []scenario.Cluster{cluster}
 	text, err := json.Marshal([]any{&short, machine})
 	if err != nil {
 		panic(fmt.Sprintf("price: a slice without a canonical form: %v", err))

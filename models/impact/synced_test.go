@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestSyncedRecordsOutliveTheirMachines: a power cut that hits all copies takes what the kernel had
@@ -17,8 +17,8 @@ func TestSyncedRecordsOutliveTheirMachines(t *testing.T) {
 	m := NewMarket(parsed(t, quietDay), Options{Incidents: 4, Workers: 2})
 	cut := Incident{Topic: 0, Brokers: 3, Rate: rate, Classes: []Class{"\x01\x02\x03"}, Kept: 12 * time.Hour}
 	for node := 1; node <= 3; node++ {
-		cut.Faults = append(cut.Faults, scenarios.Fault{
-			At: 12 * time.Hour, Kind: scenarios.MachineLoss, Duration: time.Minute, Target: scenarios.Target{Kind: scenarios.TargetBroker, Node: node},
+		cut.Faults = append(cut.Faults, scenario.Fault{
+			At: 12 * time.Hour, Kind: scenario.MachineLoss, Duration: time.Minute, Target: scenario.Target{Kind: scenario.TargetBroker, Node: node},
 		})
 	}
 	for i := range m.Incidents() {

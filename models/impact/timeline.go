@@ -6,17 +6,17 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A timeline is when an incident's faults begin and end, and when they do in the incident that
 // is simulated for it. Long waits are shortened there: nothing happens in them any more.
 type timeline struct {
-	calm      time.Duration     // how long a slice runs before
-	faults    []scenarios.Fault // as simulated, from 0 on
-	simulated []time.Duration   // instants at which they begin or end
-	later     []time.Duration   // by how much the incident's are later
-	kept      time.Duration     // how much longer than in the slice records had been kept before
+	calm      time.Duration    // how long a slice runs before
+	faults    []scenario.Fault // as simulated, from 0 on
+	simulated []time.Duration  // instants at which they begin or end
+	later     []time.Duration  // by how much the incident's are later
+	kept      time.Duration    // how much longer than in the slice records had been kept before
 }
 
 // timelineOf shortens the times between the instants of an incident.
@@ -39,7 +39,7 @@ func (m *Market) timelineOf(incident *Incident) *timeline {
 	}
 	for i := range t.faults {
 		f := &t.faults[i]
-		if f.Duration != scenarios.Forever && f.Kind != scenarios.RollingRestart {
+		if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart {
 			f.Duration = instant(f.At+f.Duration) - instant(f.At)
 		}
 		f.At, f.Line = instant(f.At), 0
@@ -58,8 +58,8 @@ func (t *timeline) longer(instant int) time.Duration {
 
 // losesMachines reports whether machines are lost at one of the incident's instants.
 func (t *timeline) losesMachines(instant int) bool {
-	return slices.ContainsFunc(t.faults, func(f scenarios.Fault) bool {
-		return f.Kind == scenarios.MachineLoss && f.At == t.simulated[instant]
+	return slices.ContainsFunc(t.faults, func(f scenario.Fault) bool {
+		return f.Kind == scenario.MachineLoss && f.At == t.simulated[instant]
 	})
 }
 
@@ -68,7 +68,7 @@ func (t *timeline) losesMachines(instant int) bool {
 // vm.dirty_writeback_centisecs).
 func calmBefore(incident *Incident) time.Duration {
 	const unsynced = 40 * time.Second
-	lost := slices.ContainsFunc(incident.Faults, func(f scenarios.Fault) bool { return f.Kind == scenarios.MachineLoss })
+	lost := slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.MachineLoss })
 	if lost && slices.ContainsFunc(incident.Classes, func(c Class) bool { return !c.Survives() }) {
 		return unsynced
 	}
@@ -92,13 +92,13 @@ func (m *Market) longestWait(incident *Incident) time.Duration {
 	longest := time.Duration(0)
 	for i := range incident.Faults {
 		switch incident.Faults[i].Kind { //nolint:exhaustive // the others end like a crash
-		case scenarios.BrokerStop:
+		case scenario.BrokerStop:
 			longest = max(longest, stopped)
-		case scenarios.MachineLoss:
+		case scenario.MachineLoss:
 			longest = max(longest, 2*session+found+m.topics[incident.Topic].patience+connects)
-		case scenarios.BrokerPause:
+		case scenario.BrokerPause:
 			longest = max(longest, 2*session+found+m.topics[incident.Topic].patience)
-		case scenarios.NetworkPartition: // who still reaches the old leader may write to it until it asks anew
+		case scenario.NetworkPartition: // who still reaches the old leader may write to it until it asks anew
 			clients := &m.topics[incident.Topic]
 			longest = max(longest, 2*session+found+max(clients.patience, clients.metadataAge))
 		default:
@@ -114,7 +114,7 @@ func (m *Market) longestWait(incident *Incident) time.Duration {
 // startAfter is how long a broker that is started again at an instant can take to rejoin the ISR, or 0 if
 // none is. A shorter simulated wait would let the next fault find it still out of sync.
 func (m *Market) startAfter(incident *Incident, instant time.Duration) time.Duration {
-	if !slices.ContainsFunc(incident.Faults, func(f scenarios.Fault) bool { return f.Duration != scenarios.Forever && f.At+f.Duration == instant }) {
+	if !slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Duration != scenario.Forever && f.At+f.Duration == instant }) {
 		return 0
 	}
 	return stopped + m.spec.Clusters[m.spec.Topics[incident.Topic].Cluster].Brokers[0].Hardware.CleanLoad.P99
@@ -123,7 +123,7 @@ func (m *Market) startAfter(incident *Incident, instant time.Duration) time.Dura
 // refused says whether some partition keeps copies, and fewer than its writers ask for.
 func (m *Market) refused(incident *Incident) bool {
 	topic := &m.spec.Topics[incident.Topic]
-	least := scenarios.EffectiveMinISR(topic.Config.MinInsyncReplicas, topic.ReplicationFactor)
+	least := scenario.EffectiveMinISR(topic.Config.MinInsyncReplicas, topic.ReplicationFactor)
 	return m.topics[incident.Topic].confirmed() && slices.ContainsFunc(incident.Classes, func(c Class) bool {
 		left := strings.Count(string(c), "\x00")
 		return left > 0 && left < least
@@ -161,11 +161,11 @@ const longestNamed = 5 * time.Minute
 
 // namedTimes are the times between any two instants of the faults that a scenario plans, and for
 // how long those are away that fail at random, where it says a time.
-func namedTimes(spec *scenarios.Spec) map[time.Duration]bool {
-	random := func(f scenarios.Fault) bool { return f.Process != nil }
+func namedTimes(spec *scenario.Spec) map[time.Duration]bool {
+	random := func(f scenario.Fault) bool { return f.Process != nil }
 	named, instants := make(map[time.Duration]bool), batch.FaultInstants(slices.DeleteFunc(slices.Clone(spec.Faults), random))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; random(*f) && f.Process.Duration.Distribution == scenarios.FixedTime && f.Process.Duration.Mean <= longestNamed {
+		if f := &spec.Faults[i]; random(*f) && f.Process.Duration.Distribution == scenario.FixedTime && f.Process.Duration.Mean <= longestNamed {
 			named[f.Process.Duration.Mean] = true
 		}
 	}

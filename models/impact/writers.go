@@ -3,12 +3,12 @@ package impact
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // writersOf are the producers whose records come to each topic, ascending: those that write to
 // it, else those that turn to it, or whose records are copied into it.
-func writersOf(spec *scenarios.Spec) [][]int {
+func writersOf(spec *scenario.Spec) [][]int {
 	w := writers{
 		of: make([][]int, len(spec.Topics)), sources: make([][]int, len(spec.Topics)), done: make([]bool, len(spec.Topics)),
 	}
@@ -50,8 +50,8 @@ func (w *writers) leads(from, to int) {
 }
 
 // evacuate notes where the records of a cluster's topics go.
-func (w *writers) evacuate(spec *scenarios.Spec, f *scenarios.Fault) {
-	if f.Kind != scenarios.Evacuation {
+func (w *writers) evacuate(spec *scenario.Spec, f *scenario.Fault) {
+	if f.Kind != scenario.Evacuation {
 		return
 	}
 	for i := range spec.Producers {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -28,7 +28,7 @@ type Start struct {
 
 // Pools are the nodes of all groups of a run. A nil one has room for everybody at once.
 type Pools struct {
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	pools   []pool
 	seats   [][]seat        // by group and member; nil: the group has no nodes
 	longest []time.Duration // by group: of the waits that are over
@@ -41,7 +41,7 @@ type seat struct {
 }
 
 // New packs the members that a run begins with. It returns nil if no group has nodes.
-func New(spec *scenarios.Spec, begin sim.Time) *Pools {
+func New(spec *scenario.Spec, begin sim.Time) *Pools {
 	var p *Pools
 	for g := range spec.Groups {
 		n := spec.Groups[g].Nodes
@@ -146,7 +146,7 @@ const Nowhere = "the first member of its group runs on no node"
 // Lose takes away the node that a fault names, and returns the members that were on it and when they ask for room again.
 // There are none if the first member of the group runs nowhere. A node that is back before another one can be takes
 // that one's place.
-func (p *Pools) Lose(now sim.Time, f *scenarios.Fault) (lost []Member, again sim.Time) {
+func (p *Pools) Lose(now sim.Time, f *scenario.Fault) (lost []Member, again sim.Time) {
 	if p.Ready(Member{f.Target.Group, 0}) > now {
 		return nil, now
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -15,15 +15,15 @@ import (
 func minute(n float64) sim.Time { return sim.Time(n * float64(time.Minute)) }
 
 // group runs on nodes for four members that start in 3 min, and may have 20.
-func group(members, spare int, reserved bool) scenarios.Group {
-	return scenarios.Group{
+func group(members, spare int, reserved bool) scenario.Group {
+	return scenario.Group{
 		Members: members, Autoscaler: &autoscale.Config{Max: 20},
-		Nodes: &scenarios.Nodes{Members: 4, Start: 3 * time.Minute, Idle: 10 * time.Minute, Spare: spare, Reserved: reserved},
+		Nodes: &scenario.Nodes{Members: 4, Start: 3 * time.Minute, Idle: 10 * time.Minute, Spare: spare, Reserved: reserved},
 	}
 }
 
-func hourOf(groups ...scenarios.Group) *Pools {
-	return New(&scenarios.Spec{Duration: time.Hour, Groups: groups}, 0)
+func hourOf(groups ...scenario.Group) *Pools {
+	return New(&scenario.Spec{Duration: time.Hour, Groups: groups}, 0)
 }
 
 // grow asks for members from … to−1, and returns the minutes at which they have room.
@@ -91,13 +91,13 @@ func TestLostNodeTakesItsMembersAlong(t *testing.T) {
 		spare int
 		away  time.Duration
 		room  float64
-	}{{0, scenarios.Forever, 8}, {1, scenarios.Forever, 5}, {0, time.Minute, 6}, {0, time.Hour, 8}} {
+	}{{0, scenario.Forever, 8}, {1, scenario.Forever, 5}, {0, time.Minute, 6}, {0, time.Hour, 8}} {
 		p := hourOf(group(3, c.spare, false), group(5, 0, false))
-		lost, _ := p.Lose(minute(5), &scenarios.Fault{Duration: c.away})
+		lost, _ := p.Lose(minute(5), &scenario.Fault{Duration: c.away})
 		if !slices.Equal(lost, []Member{{0, 0}, {0, 1}, {0, 2}, {1, 0}}) {
 			t.Fatalf("lost are %v", lost)
 		}
-		if again, _ := p.Lose(minute(5), &scenarios.Fault{}); len(again) > 0 {
+		if again, _ := p.Lose(minute(5), &scenario.Fault{}); len(again) > 0 {
 			t.Errorf("%v are lost twice", again)
 		}
 		expect(t, "its members", grow(p, 5, 0, 0, 3), c.room, c.room, c.room)
@@ -119,7 +119,7 @@ func TestRoomIsNeverOverbooked(t *testing.T) {
 		case 1:
 			p.Release(now, m)
 		default:
-			p.Lose(now, &scenarios.Fault{Target: scenarios.Target{Group: m.Group}, Duration: draws.UniformDuration(0, 6*time.Minute)})
+			p.Lose(now, &scenario.Fault{Target: scenario.Target{Group: m.Group}, Duration: draws.UniformDuration(0, 6*time.Minute)})
 		}
 		free, held := 0, 0
 		for _, n := range p.pools[0].nodes {

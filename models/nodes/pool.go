@@ -3,7 +3,7 @@ package nodes
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -18,7 +18,7 @@ type node struct {
 
 // A pool is nodes that are alike.
 type pool struct {
-	is       *scenarios.Nodes
+	is       *scenario.Nodes
 	nodes    []*node    // in the order in which they are ready
 	free     int        // room on all of them
 	spare    int        // room that is kept free for whoever comes first

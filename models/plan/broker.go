@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -36,7 +36,7 @@ func HighestCPU(usual time.Duration) time.Duration {
 }
 
 // Of is the broker that a scenario's machine makes. It does not say how large its disks are.
-func Of(h *scenarios.Hardware) Broker {
+func Of(h *scenario.Hardware) Broker {
 	return Broker{
 		Cores: h.Cores, Idle: h.CPUIdle, CPUPerMB: h.CPUPerMB, Network: h.NetworkBase,
 		Write: h.DiskWrite, Read: h.DiskRead, PageCache: h.PageCache,

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -183,7 +184,7 @@ func TestTrafficIsThatOfRedpandasTable(t *testing.T) {
 // one, and 400 not at all.
 func TestCreditsEnd(t *testing.T) {
 	t.Parallel()
-	h := &scenarios.Hardware{NetworkBase: 100 * mb, NetworkBurst: 300 * mb, NetworkCredit: 30 * time.Minute, DiskWrite: 1000 * mb, DiskBurst: 1000 * mb}
+	h := &scenario.Hardware{NetworkBase: 100 * mb, NetworkBurst: 300 * mb, NetworkCredit: 30 * time.Minute, DiskWrite: 1000 * mb, DiskBurst: 1000 * mb}
 	for in, want := range map[unit.ByteRate][]Credit{
 		100: nil,
 		200: {{NetworkIn, time.Hour, 100 * mb}},

@@ -9,12 +9,13 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/hardware"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Catalogue is what a plan can choose from. scenarios/aws.yaml says what each figure means, and
+// A Catalogue is what a plan can choose from. scenarios/hardware/catalogue/aws.yaml says what each figure means, and
 // where it comes from.
 type Catalogue struct {
 	Currency     string  `yaml:"currency"`
@@ -67,7 +68,7 @@ type Volume struct {
 
 // AWS is the catalogue that is built in.
 func AWS() *Catalogue {
-	c, err := ParseCatalogue(scenarios.AWS())
+	c, err := ParseCatalogue(hardware.AWS())
 	if err != nil {
 		panic("plan: embedded catalogue: " + err.Error())
 	}
@@ -82,7 +83,7 @@ func ParseCatalogue(source []byte) (*Catalogue, error) {
 	source = []byte(yamltree.PlainSpaces(string(yamltree.Plain(source))))
 	c := new(Catalogue)
 	if err := yaml.UnmarshalWithOptions(source, c, yaml.Strict(),
-		quantity(scenarios.ParseThroughput), quantity(scenarios.ParseSize)); err != nil {
+		quantityDecoder(quantity.ParseThroughput), quantityDecoder(quantity.ParseSize)); err != nil {
 		return nil, errors.New(strings.TrimSpace(yaml.FormatError(err, false, true)))
 	}
 	if err := c.check(); err != nil {
@@ -92,8 +93,8 @@ func ParseCatalogue(source []byte) (*Catalogue, error) {
 	return c, nil
 }
 
-// quantity lets YAML hold quantities as scenarios write them.
-func quantity[T any](parse func(string) (T, error)) yaml.DecodeOption {
+// quantityDecoder lets YAML hold quantities as scenarios write them.
+func quantityDecoder[T any](parse func(string) (T, error)) yaml.DecodeOption {
 	return yaml.CustomUnmarshaler(func(to *T, text []byte) (err error) {
 		*to, err = parse(strings.Trim(strings.TrimSpace(string(text)), `"'`))
 		return err

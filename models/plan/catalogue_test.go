@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/hardware"
 )
 
 // TestACatalogueAsWindowsSavesIt is read, or its error says what to do.
 func TestACatalogueAsWindowsSavesIt(t *testing.T) {
 	t.Parallel()
-	aws, utf16 := scenarios.AWS(), "\xff\xfe"
+	aws, utf16 := hardware.AWS(), "\xff\xfe"
 	for _, c := range string(aws) {
 		utf16 += string([]byte{byte(c), byte(c >> 8)})
 	}

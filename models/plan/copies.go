@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const (
@@ -17,7 +17,7 @@ const (
 
 // ChooseCopies takes as many copies of each record as it needs for what must hold, and says why. It has to be
 // known how much is written and kept.
-func (d *Demand) ChooseCopies(objectives []scenarios.Objective) (why string) {
+func (d *Demand) ChooseCopies(objectives []scenario.Objective) (why string) {
 	asked := ninesAsked(objectives)
 	d.Copies = 1
 	switch {
@@ -49,17 +49,17 @@ func (d *Demand) ChooseCopies(objectives []scenarios.Objective) (why string) {
 // Source: the birth-death chain of n copies with parallel repairs, for λ·τ far below 1 (models/markov solves
 // it exactly).
 func (d *Demand) nines() float64 {
-	lost, refill := scenarios.DataLossesPerYear(scenarios.AWSNVMe), max(d.Refill, time.Hour).Hours()/year.Hours()
+	lost, refill := scenario.DataLossesPerYear(scenario.AWSNVMe), max(d.Refill, time.Hour).Hours()/year.Hours()
 	kept := float64(d.Kept+d.Stored) / (float64(d.In) * d.Mean * year.Seconds())
 	return max(0, -math.Log10(d.Copies*lost*math.Pow(lost*refill, d.Copies-1)*min(1, kept)))
 }
 
 // ninesAsked is the highest durability that objectives ask for; 0: they ask for none.
-func ninesAsked(objectives []scenarios.Objective) float64 {
+func ninesAsked(objectives []scenario.Objective) float64 {
 	most := 0.0
 	for i := range objectives {
 		o := &objectives[i]
-		if !AboutYears(o.Metric) || o.Op != scenarios.OpGreater && o.Op != scenarios.OpGreaterEqual {
+		if !AboutYears(o.Metric) || o.Op != scenario.OpGreater && o.Op != scenario.OpGreaterEqual {
 			continue
 		}
 		asked := o.Value

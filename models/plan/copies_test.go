@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestCopiesAreChosen by what must hold: a broker whose data is gone 0.11 times a year and copied back within a
@@ -13,12 +13,12 @@ import (
 // 3/365 from two.
 func TestCopiesAreChosen(t *testing.T) {
 	t.Parallel()
-	nines := func(n float64) []scenarios.Objective {
-		return []scenarios.Objective{{Metric: "durability.acked.nines", Op: scenarios.OpGreaterEqual, Value: n}}
+	nines := func(n float64) []scenario.Objective {
+		return []scenario.Objective{{Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: n}}
 	}
 	for _, c := range []struct {
 		survives State
-		must     []scenarios.Objective
+		must     []scenario.Objective
 		want     float64
 		why      string
 	}{
@@ -27,7 +27,7 @@ func TestCopiesAreChosen(t *testing.T) {
 		{Whole, nil, 3, "as usual"},
 		{Whole, nines(3), 1, "factor 1, which keeps 3.0 nines"},
 		{Whole, nines(5), 2, "1 would keep 3.0"},
-		{Whole, []scenarios.Objective{{Metric: "durability.acked", Op: scenarios.OpGreater, Value: 0.99999}}, 2, "factor 2"},
+		{Whole, []scenario.Objective{{Metric: "durability.acked", Op: scenario.OpGreater, Value: 0.99999}}, 2, "factor 2"},
 		{BrokerLost, nines(12), 4, "3 would keep"},
 	} {
 		d := asked()
@@ -38,7 +38,7 @@ func TestCopiesAreChosen(t *testing.T) {
 	}
 	d := asked()
 	d.Copies = 2
-	lost := scenarios.DataLossesPerYear(scenarios.AWSNVMe)
+	lost := scenario.DataLossesPerYear(scenario.AWSNVMe)
 	if got, want := d.nines(), -math.Log10(2*lost*lost/365*3/365); math.Abs(got-want) > 1e-9 {
 		t.Errorf("two copies keep %g nines, want %g", got, want)
 	}

@@ -3,7 +3,7 @@ package plan
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -16,7 +16,7 @@ type Credit struct {
 
 // Credits are those of n brokers with a machine, while everything is there. How a machine saves
 // for bursts is told in models/host (Bucket).
-func (d *Demand) Credits(h *scenarios.Hardware, n int) []Credit {
+func (d *Demand) Credits(h *scenario.Hardware, n int) []Credit {
 	t := d.Traffic(n, Whole)
 	var all []Credit
 	for _, x := range []struct {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -53,7 +53,7 @@ func (d Demand) Times(f float64) Demand {
 }
 
 // Within takes from a cluster over how many racks it stands. One that stands in a single rack survives no loss of it.
-func (d *Demand) Within(c *scenarios.Cluster) {
+func (d *Demand) Within(c *scenario.Cluster) {
 	var racks []string
 	for i := range c.Brokers {
 		racks = append(racks, c.Brokers[i].Rack)

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -49,7 +49,7 @@ func (d *Demand) Returning(b *Broker, n int, s State, away time.Duration) time.D
 
 func spent(bytes, rate float64) time.Duration {
 	if !(rate > 0) {
-		return scenarios.Forever
+		return scenario.Forever
 	}
 	return unit.ByteRate(rate).TimeFor(unit.Bytes(bytes))
 }

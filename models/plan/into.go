@@ -10,13 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // Into is a scenario's text with the planned cluster in place of its own, and with what that is to survive where
 // the scenario has no faults and lasts a day.
-func (p *Plan) Into(source string, spec *scenarios.Spec, d *Demand) string {
+func (p *Plan) Into(source string, spec *scenario.Spec, d *Demand) string {
 	text := plain(source)
 	cluster := p.Cluster(&spec.Clusters[0], d.Zones)
 	if root, _ := yamltree.Read([]byte(text), false); root.Get("clusters") != nil { // a map with one
@@ -139,7 +139,7 @@ func quotedJSON(text string) string {
 }
 
 // Moved is a scenario's text with other names of the files that it reads, as from another folder.
-func Moved(text string, files []scenarios.File, name func(string) string) string {
+func Moved(text string, files []scenario.File, name func(string) string) string {
 	root, problems := yamltree.Read([]byte(text), false)
 	if len(problems) > 0 {
 		return text
@@ -148,7 +148,7 @@ func Moved(text string, files []scenarios.File, name func(string) string) string
 	var edits []edit
 	var look func(n *yamltree.Node)
 	look = func(n *yamltree.Node) {
-		isFile := n.Kind == yamltree.Scalar && slices.ContainsFunc(files, func(f scenarios.File) bool { return f.Name == n.Text })
+		isFile := n.Kind == yamltree.Scalar && slices.ContainsFunc(files, func(f scenario.File) bool { return f.Name == n.Text })
 		if moved := name(n.Text); isFile && moved != n.Text {
 			if n.Quoted || !simple.MatchString(moved) {
 				moved = quotedJSON(moved)
@@ -168,7 +168,7 @@ func Moved(text string, files []scenarios.File, name func(string) string) string
 
 // withMembers is a scenario's text with at least as many members in each group as it needs. Autoscaled groups may
 // have so many.
-func withMembers(source string, spec *scenarios.Spec, d *Demand) string {
+func withMembers(source string, spec *scenario.Spec, d *Demand) string {
 	root, problems := yamltree.Read([]byte(source), false)
 	if len(problems) > 0 || root.Get("consumers") == nil {
 		return source

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -29,18 +29,18 @@ func keptAtOnce(c *workload.Curve, window time.Duration) float64 {
 }
 
 // keptOf is how much of a topic's records is kept at once, one copy of it.
-func keptOf(spec *scenarios.Spec, topic int) unit.Bytes {
+func keptOf(spec *scenario.Spec, topic int) unit.Bytes {
 	t := &spec.Topics[topic]
 	bytes := 0.0
 	for _, in := range spec.Inflows(topic) {
 		records := workload.NewCurve(in.Producer.Rate, spec.Duration)
 		n := records.Integral(records.End())
-		if t.Config.RetentionTime != scenarios.Forever {
+		if t.Config.RetentionTime != scenario.Forever {
 			n = keptAtOnce(records, t.Config.RetentionTime)
 		}
 		bytes += n * in.RecordSize * in.Share
 	}
-	if t.Config.RetentionBytes != scenarios.Unbounded {
+	if t.Config.RetentionBytes != scenario.Unbounded {
 		bytes = min(bytes, float64(t.Config.RetentionBytes)*float64(t.Partitions))
 	}
 	return unit.Bytes(bytes)

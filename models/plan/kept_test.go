@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestKeptOfADayThatSwingsFiveTimes is the closed form of a smooth day between trough and
 // peak: around the peak its mean over h hours is 0.6 + 0.4·sin(x)/x of the peak, x = π·h/24.
 func TestKeptOfADayThatSwingsFiveTimes(t *testing.T) {
-	day := workload.NewCurve(scenarios.Curve{Shape: scenarios.DiurnalRate, Peak: 1e6, Trough: 2e5, Period: 24 * time.Hour, Weekend: 1}, 24*time.Hour)
+	day := workload.NewCurve(scenario.Curve{Shape: scenario.DiurnalRate, Peak: 1e6, Trough: 2e5, Period: 24 * time.Hour, Weekend: 1}, 24*time.Hour)
 	for _, c := range []struct {
 		retention time.Duration
 		share     float64 // of peak × retention

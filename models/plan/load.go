@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -26,12 +27,12 @@ type Load struct {
 
 // Fill puts a load into the demand.
 func (d *Demand) Fill(l Load) {
-	c := workload.NewCurve(scenarios.Curve{
-		Shape: scenarios.DiurnalRate, Peak: unit.Rate(l.Peak), Trough: unit.Rate(float64(l.Peak) / l.Swing), Period: day, Weekend: 1,
+	c := workload.NewCurve(scenario.Curve{
+		Shape: scenario.DiurnalRate, Peak: unit.Rate(l.Peak), Trough: unit.Rate(float64(l.Peak) / l.Swing), Period: day, Weekend: 1,
 	}, day)
 	d.In, d.Mean = l.Peak, (1+1/l.Swing)/2
 	d.Kept = unit.Bytes(math.Round(keptAtOnce(c, l.Retention)))
-	d.Deleted = unit.Bytes(float64(l.Peak) * scenarios.DefaultFileDeleteDelay.Seconds())
+	d.Deleted = unit.Bytes(float64(l.Peak) * kafkaconfig.DefaultFileDeleteDelay.Seconds())
 	if l.Local > 0 {
 		d.Stored, d.Kept = d.Kept, unit.Bytes(math.Round(keptAtOnce(c, l.Local)))
 	}
@@ -39,7 +40,7 @@ func (d *Demand) Fill(l Load) {
 
 // FillFrom puts the load of a scenario's topics into the demand, each with its own copies,
 // groups and retention. The peak is that of all producers together, whenever theirs is.
-func (d *Demand) FillFrom(spec *scenarios.Spec) error {
+func (d *Demand) FillFrom(spec *scenario.Spec) error {
 	if len(spec.Clusters) > 1 {
 		return errors.New("it has several clusters; plan one at a time, with a file each")
 	}
@@ -81,12 +82,12 @@ func (d *Demand) FillFrom(spec *scenarios.Spec) error {
 }
 
 // waits says of a producer that its load depends on how fast the cluster answers.
-func waits(p scenarios.Producer) bool { return p.Arrivals == scenarios.AfterAck }
+func waits(p scenario.Producer) bool { return p.Arrivals == scenario.AfterAck }
 
 // fillMember takes what a consumer processes from what keeps the members of all groups busy at
 // the peak, or those of the busiest, if any says how long a record takes. In the demand each group
 // reads everything: what it finds for one is enough for each of them, and for all together.
-func (d *Demand) fillMember(spec *scenarios.Spec) {
+func (d *Demand) fillMember(spec *scenario.Spec) {
 	most, all := 0.0, 0.0
 	for i := range spec.Groups {
 		busy := d.busy(spec, &spec.Groups[i])
@@ -99,7 +100,7 @@ func (d *Demand) fillMember(spec *scenarios.Spec) {
 
 // busy is how many members of a group the peak keeps busy; 0 where nothing says how long a record
 // takes.
-func (d *Demand) busy(spec *scenarios.Spec, g *scenarios.Group) float64 {
+func (d *Demand) busy(spec *scenario.Spec, g *scenario.Group) float64 {
 	records := 0.0 // a second
 	for _, t := range g.Topics {
 		records += float64(produced(spec, t)) / d.recordOf(spec, t)
@@ -108,7 +109,7 @@ func (d *Demand) busy(spec *scenarios.Spec, g *scenarios.Group) float64 {
 }
 
 // recordOf is the mean size of a topic's records; that of all topics if it gets none.
-func (d *Demand) recordOf(spec *scenarios.Spec, topic int) float64 {
+func (d *Demand) recordOf(spec *scenario.Spec, topic int) float64 {
 	bytes, records := 0.0, 0.0
 	for _, in := range spec.Inflows(topic) {
 		curve := workload.NewCurve(in.Producer.Rate, spec.Duration)

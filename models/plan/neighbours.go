@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -76,7 +76,7 @@ func (d *Demand) Enough(b *Broker, from, to int) int {
 func Monthly(hour float64) float64 { return hour * monthHours }
 
 // OverQuota names the clients whose peak is more than their quota lets through on all brokers that lead their partitions.
-func OverQuota(spec *scenarios.Spec) (words []string) {
+func OverQuota(spec *scenario.Spec) (words []string) {
 	check := func(who, name string, quota, peak unit.ByteRate, topics []int) {
 		partitions := 0
 		for _, t := range topics {

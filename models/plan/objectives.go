@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // gather is how long consumers that come back need at most until they read again: session
@@ -14,16 +14,16 @@ const gather = 2 * time.Minute
 // Heed asks of the arithmetic what objectives say of the lag after an outage of consumers and
 // of how much of a machine may be in use, where that is more than it was asked for. What else
 // they say only a simulation can tell.
-func (d *Demand) Heed(objectives []scenarios.Objective) {
+func (d *Demand) Heed(objectives []scenario.Objective) {
 	for i := range objectives {
 		o := &objectives[i]
-		if o.Op != scenarios.OpLess && o.Op != scenarios.OpLessEqual || o.Value <= 0 || o.Aggregate == scenarios.AggregateProbability {
+		if o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual || o.Value <= 0 || o.Aggregate == scenario.AggregateProbability {
 			continue
 		}
 		limit := time.Duration(o.Value * float64(time.Second))
 		switch metric, _, _ := strings.Cut(o.Metric, "{"); metric {
 		case "lag.time":
-			if o.Aggregate == scenarios.AggregateMax { // whoever is away lags as long
+			if o.Aggregate == scenario.AggregateMax { // whoever is away lags as long
 				d.Away = min(d.Away, max(limit/2, limit-gather))
 			}
 		case "lag.drain":

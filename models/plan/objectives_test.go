@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestObjectivesAreHeeded: consumers that may lag for five minutes cannot be away for ten, and
@@ -13,11 +13,11 @@ func TestObjectivesAreHeeded(t *testing.T) {
 	t.Parallel()
 	d := asked()
 	d.Fill(Load{Peak: 200 * mb, Swing: 4, Retention: day})
-	d.Heed([]scenarios.Objective{
-		{Aggregate: scenarios.AggregateMax, Metric: "lag.time{group=a}", Op: scenarios.OpLess, Value: 300},
-		{Aggregate: scenarios.AggregateMax, Metric: "lag.drain", Op: scenarios.OpLess, Value: 600},
-		{Metric: "broker.utilization", Op: scenarios.OpLessEqual, Value: 0.25},
-		{Metric: "records.generated", Op: scenarios.OpGreater, Value: 1},
+	d.Heed([]scenario.Objective{
+		{Aggregate: scenario.AggregateMax, Metric: "lag.time{group=a}", Op: scenario.OpLess, Value: 300},
+		{Aggregate: scenario.AggregateMax, Metric: "lag.drain", Op: scenario.OpLess, Value: 600},
+		{Metric: "broker.utilization", Op: scenario.OpLessEqual, Value: 0.25},
+		{Metric: "records.generated", Op: scenario.OpGreater, Value: 1},
 	})
 	if d.Away != 3*time.Minute || d.Level != 10*time.Minute {
 		t.Errorf("away for %v, level after %v", d.Away, d.Level)

@@ -1,7 +1,7 @@
 package plan
 
 import (
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -86,7 +86,7 @@ func mostPartitions(cores int) int {
 }
 
 // MembersFor is how many members a group of a scenario needs by itself.
-func (d *Demand) MembersFor(spec *scenarios.Spec, g *scenarios.Group) int {
+func (d *Demand) MembersFor(spec *scenario.Spec, g *scenario.Group) int {
 	own, partitions := *d, 0
 	own.In, own.Groups = 0, 1
 	for _, t := range g.Topics {

@@ -6,13 +6,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // racks are the names of a planned cluster's racks: those that the scenario's had, so that what names one still
 // finds it, and numbers.
-func racks(was *scenarios.Cluster, zones int) []string {
+func racks(was *scenario.Cluster, zones int) []string {
 	var names []string
 	if was != nil {
 		names = was.AllRacks()
@@ -41,7 +41,7 @@ func rackWords(names []string) string {
 
 // onPlanned is a scenario's text in which nothing names a broker, a controller or a rack that the planned cluster
 // does not have: what breaks there breaks another one, and Kafka places the replicas.
-func (p *Plan) onPlanned(text string, spec *scenarios.Spec, d *Demand) string {
+func (p *Plan) onPlanned(text string, spec *scenario.Spec, d *Demand) string {
 	root, problems := yamltree.Read([]byte(text), false)
 	if len(problems) > 0 {
 		return text

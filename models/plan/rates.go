@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // Loaded says whether anything is written in a scenario.
-func Loaded(spec *scenarios.Spec) bool {
+func Loaded(spec *scenario.Spec) bool {
 	for t := range spec.Topics {
 		if produced(spec, t) > 0 {
 			return true
@@ -21,15 +21,15 @@ func Loaded(spec *scenarios.Spec) bool {
 }
 
 // Blanks are changes that make nothing of the rates that `init --from-cluster` leaves to be filled in.
-func Blanks(source string) []scenarios.Override {
+func Blanks(source string) []scenario.Override {
 	root, problems := yamltree.Read([]byte(plain(source)), false)
 	if len(problems) > 0 || root.Get("producers") == nil {
 		return nil
 	}
-	var changes []scenarios.Override
+	var changes []scenario.Override
 	for i, p := range root.Get("producers").Items {
 		if rate := p.Get("rate"); rate != nil && rate.Text == "fill-in" {
-			changes = append(changes, scenarios.Override{Path: fmt.Sprintf("producers.%d.rate", i), Value: "0/s"})
+			changes = append(changes, scenario.Override{Path: fmt.Sprintf("producers.%d.rate", i), Value: "0/s"})
 		}
 	}
 	return changes
@@ -37,7 +37,7 @@ func Blanks(source string) []scenarios.Override {
 
 // Rates are changes that give a scenario in which nothing is written a load: to its producers, or where it has none to
 // new ones, so much together, each by the partitions of its topic. total is what brokers receive, after compression.
-func Rates(spec *scenarios.Spec, total unit.ByteRate, record unit.Bytes) []scenarios.Override {
+func Rates(spec *scenario.Spec, total unit.ByteRate, record unit.Bytes) []scenario.Override {
 	writers, partitions := make([]string, len(spec.Topics)), 0
 	ratios := slices.Repeat([]float64{1}, len(spec.Topics))
 	for i := range spec.Producers {
@@ -54,7 +54,7 @@ func Rates(spec *scenarios.Spec, total unit.ByteRate, record unit.Bytes) []scena
 			partitions += spec.Topics[t].Partitions
 		}
 	}
-	var changes []scenarios.Override
+	var changes []scenario.Override
 	var list []string
 	for t, name := range writers {
 		if name == "" {
@@ -62,13 +62,13 @@ func Rates(spec *scenarios.Spec, total unit.ByteRate, record unit.Bytes) []scena
 		}
 		rate := written(float64(total)/1e6*float64(spec.Topics[t].Partitions)/float64(partitions)/ratios[t]) + " MB/s"
 		if len(spec.Producers) > 0 {
-			changes = append(changes, scenarios.Override{Path: "producers." + name + ".rate", Value: rate})
+			changes = append(changes, scenario.Override{Path: "producers." + name + ".rate", Value: rate})
 			continue
 		}
 		list = append(list, fmt.Sprintf("{name: %q, topic: %q, rate: %s, record_size: %d B, client: java}", name, name, rate, int64(record)))
 	}
 	if len(list) > 0 {
-		changes = append(changes, scenarios.Override{Path: "producers", Value: "[" + strings.Join(list, ", ") + "]"})
+		changes = append(changes, scenario.Override{Path: "producers", Value: "[" + strings.Join(list, ", ") + "]"})
 	}
 	return changes
 }

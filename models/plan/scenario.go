@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -114,7 +114,7 @@ func (d *Demand) objectives() []string {
 
 // Cluster is the part of a scenario that the plan decides. Of a cluster that a scenario has
 // it keeps the settings.
-func (p *Plan) Cluster(was *scenarios.Cluster, zones int) string {
+func (p *Plan) Cluster(was *scenario.Cluster, zones int) string {
 	m, b, base := p.Machine, p.Broker(), "i3en.2xlarge"
 	if p.Disk.Volume != nil {
 		base = "m7g.xlarge"
@@ -129,7 +129,7 @@ func (p *Plan) Cluster(was *scenarios.Cluster, zones int) string {
 	line := func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
 	line("cluster:")
 	if was != nil {
-		line("  kafka: \"4.%d\"", int(was.Version-scenarios.V40))
+		line("  kafka: \"4.%d\"", int(was.Version-scenario.V40))
 		line("  features: {eligible_leader_replicas: %t}", was.ELR)
 	}
 	line("  brokers: %d\n  controllers: %d\n  racks: %s", p.Brokers, controllers, rackWords(racks(was, zones)))

@@ -6,13 +6,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // Set is a scenario's text with what --set changes in it. Whoever asks compares what it means: a path may lead to one
 // of several that a single entry stands for, and then the text stays without that change.
-func Set(source string, changes []scenarios.Override) string {
+func Set(source string, changes []scenario.Override) string {
 	text := plain(source)
 	for _, change := range changes {
 		root, problems := yamltree.Read([]byte(text), false)

@@ -5,14 +5,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // Volumes are what a broker of each cluster moves at the peak of every producer, and what its disks hold, on
 // average: a term for each topic, with its own replication factor and its own groups. Bytes are of records as
 // they are sent, compressed; batch headers, requests and answers come on top.
-func Volumes(spec *scenarios.Spec) []guarantee.Bound {
+func Volumes(spec *scenario.Spec) []guarantee.Bound {
 	var all []guarantee.Bound
 	for i := range spec.Clusters {
 		label := ""
@@ -44,7 +44,7 @@ func Volumes(spec *scenarios.Spec) []guarantee.Bound {
 }
 
 // topicDemand is what one topic asks of its cluster.
-func topicDemand(spec *scenarios.Spec, topic int) Demand {
+func topicDemand(spec *scenario.Spec, topic int) Demand {
 	d := Demand{In: produced(spec, topic), Copies: float64(spec.Topics[topic].ReplicationFactor), Kept: keptOf(spec, topic)}
 	// The cap keeps the product within an int64 when the delay is unlimited.
 	d.Deleted = unit.Bytes(float64(d.In) * min(spec.Topics[topic].Config.FileDeleteDelay, year).Seconds())
@@ -57,7 +57,7 @@ func topicDemand(spec *scenarios.Spec, topic int) Demand {
 }
 
 // produced is what comes to a topic at the peak of every producer, with what groups copy into it.
-func produced(spec *scenarios.Spec, topic int) unit.ByteRate {
+func produced(spec *scenario.Spec, topic int) unit.ByteRate {
 	sum := unit.ByteRate(0)
 	for _, in := range spec.Inflows(topic) {
 		c := workload.NewCurve(in.Producer.Rate, spec.Duration)
@@ -66,7 +66,7 @@ func produced(spec *scenarios.Spec, topic int) unit.ByteRate {
 	return sum
 }
 
-func movedTerm(spec *scenarios.Spec, topic int, d *Demand, formula string, moved unit.ByteRate) guarantee.Term {
+func movedTerm(spec *scenario.Spec, topic int, d *Demand, formula string, moved unit.ByteRate) guarantee.Term {
 	return guarantee.Term{
 		Name: "records of a topic", Of: spec.Topics[topic].Name, Formula: formula, Result: float64(moved),
 		Inputs: []guarantee.Input{
@@ -80,7 +80,7 @@ func movedTerm(spec *scenarios.Spec, topic int, d *Demand, formula string, moved
 
 // keptTerm is what a broker's disks hold of a topic: the records of the worst stretch as long as the retention,
 // and up to a segment more a replica, as the active one is not deleted (UnifiedLog.deleteOldSegments).
-func keptTerm(spec *scenarios.Spec, topic int, d *Demand) guarantee.Term {
+func keptTerm(spec *scenario.Spec, topic int, d *Demand) guarantee.Term {
 	t := &spec.Topics[topic]
 	brokers, partitions, segment := float64(len(spec.Clusters[t.Cluster].Brokers)), float64(t.Partitions), float64(t.Config.SegmentBytes)
 	term := guarantee.Term{
@@ -101,6 +101,6 @@ func keptTerm(spec *scenarios.Spec, topic int, d *Demand) guarantee.Term {
 	return term
 }
 
-func keptForever(t *scenarios.Topic) bool {
-	return t.Config.RetentionTime == scenarios.Forever && t.Config.RetentionBytes == scenarios.Unbounded
+func keptForever(t *scenario.Topic) bool {
+	return t.Config.RetentionTime == scenario.Forever && t.Config.RetentionBytes == scenario.Unbounded
 }

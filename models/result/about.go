@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // About is what a report says of the scenario beside the numbers: it is in the
@@ -42,7 +42,7 @@ type Fault struct {
 const NotHealed time.Duration = -1
 
 // AboutSpec is what a report says of a scenario.
-func AboutSpec(spec *scenarios.Spec) About {
+func AboutSpec(spec *scenario.Spec) About {
 	a := About{
 		Description: spec.Description, Text: spec.Text, Duration: spec.Duration, Warmup: spec.Warmup, Begins: spec.Begins(), Doubts: spec.Doubts(),
 		RecordSize: recordSize(spec), Compression: spec.CompressionNote(),
@@ -63,7 +63,7 @@ func AboutSpec(spec *scenarios.Spec) About {
 			continue
 		}
 		until := NotHealed
-		if f.Duration != scenarios.Forever && f.Kind != scenarios.RollingRestart {
+		if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart {
 			until = f.At + f.Duration
 		}
 		a.Faults = append(a.Faults, Fault{At: f.At, Until: until, Words: spec.FaultWords(f)})
@@ -73,7 +73,7 @@ func AboutSpec(spec *scenarios.Spec) About {
 
 // withPods appends the sizes of the first few groups that run several consumers in each of a fixed
 // number of pods. The size of any other group is part of its autoscaler's decisions.
-func withPods(settings string, spec *scenarios.Spec) string {
+func withPods(settings string, spec *scenario.Spec) string {
 	const most = 3
 	var sizes []string
 	for i := range spec.Groups {
@@ -88,9 +88,9 @@ func withPods(settings string, spec *scenarios.Spec) string {
 }
 
 // recordSize is the mean size of records as brokers receive them, if all producers have the same.
-func recordSize(spec *scenarios.Spec) float64 {
-	size := func(p scenarios.Producer) float64 { return float64(p.RecordSize.Mean) * p.Config.CompressionRatio }
-	if len(spec.Producers) == 0 || slices.ContainsFunc(spec.Producers, func(p scenarios.Producer) bool { return size(p) != size(spec.Producers[0]) }) {
+func recordSize(spec *scenario.Spec) float64 {
+	size := func(p scenario.Producer) float64 { return float64(p.RecordSize.Mean) * p.Config.CompressionRatio }
+	if len(spec.Producers) == 0 || slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return size(p) != size(spec.Producers[0]) }) {
 		return 0
 	}
 	return size(spec.Producers[0])

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Decisions are what a replication tells of its autoscalers: their records, by group of the
 // scenario, in the order of time.
-func Decisions(spec *scenarios.Spec, records []autoscale.Record) []Decision {
+func Decisions(spec *scenario.Spec, records []autoscale.Record) []Decision {
 	var out []Decision
 	for g, record := range records {
 		config := spec.Groups[g].Autoscaler

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestReportIsInTheOrderOfTime: what two groups' autoscalers did stands in one list.
 func TestReportIsInTheOrderOfTime(t *testing.T) {
 	t.Parallel()
-	spec := &scenarios.Spec{Groups: []scenarios.Group{{Name: "a"}, {Name: "none"}, {Name: "b"}}}
+	spec := &scenario.Spec{Groups: []scenario.Group{{Name: "a"}, {Name: "none"}, {Name: "b"}}}
 	var a, b autoscale.Record
 	a.Add(20*time.Second, 1, autoscale.Decision{Members: 4, Wanted: 9, Held: autoscale.Limited})
 	b.Add(10*time.Second, 2, autoscale.Decision{Members: 2, Wanted: 2, Held: autoscale.Within})
@@ -40,7 +40,7 @@ func TestAGroupShortOfItsPartitions(t *testing.T) {
 	for range 4 {
 		record.Add(s.Next(), 23, s.Look(&autoscale.View{Members: 23, Ready: 23, Partitions: []autoscale.Offsets{{End: 1e8, Others: 23}}}))
 	}
-	decisions := result.Decisions(&scenarios.Spec{Groups: []scenarios.Group{{Name: "g"}}}, []autoscale.Record{record})
+	decisions := result.Decisions(&scenario.Spec{Groups: []scenario.Group{{Name: "g"}}}, []autoscale.Record{record})
 	if len(decisions) != 1 || decisions[0].To != 23 || decisions[0].Held != "tolerance of KEDA's HPA" {
 		t.Errorf("%+v, want one decision to stay at 23", decisions)
 	}

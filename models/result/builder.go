@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -59,13 +59,13 @@ func NewBuilder(header Header) *Builder {
 }
 
 // Warn adds what the scenario alone gives reason to warn of.
-func (b *Builder) Warn(spec *scenarios.Spec) { b.WarnOf(WarningsOf(spec)) }
+func (b *Builder) Warn(spec *scenario.Spec) { b.WarnOf(WarningsOf(spec)) }
 
 // WarnOf is Warn with the words themselves.
 func (b *Builder) WarnOf(words []string) { b.beforehand = append(b.beforehand, words...) }
 
 // WarningsOf are the words in which a result warns of a scenario.
-func WarningsOf(spec *scenarios.Spec) []string {
+func WarningsOf(spec *scenario.Spec) []string {
 	var words []string
 	for i := range spec.Warnings {
 		words = append(words, spec.Warnings[i].Message)
@@ -107,8 +107,8 @@ func (b *Builder) Add(r Replication) error {
 
 // begin takes the names of the first replication.
 func (b *Builder) begin(r Replication) error {
-	catalogue := map[string]scenarios.Metric{}
-	for _, m := range scenarios.Metrics() {
+	catalogue := map[string]scenario.Metric{}
+	for _, m := range scenario.Metrics() {
 		catalogue[m.Name] = m
 	}
 	columns := make([]column, 0, len(r.Observations))

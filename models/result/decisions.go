@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Decision is what the autoscaler of a group decided at a time. A replication lists those
@@ -24,7 +24,7 @@ type Decision struct {
 
 // Size describes a range of group sizes in the decision's unit, as in "8 pods (24 consumers)".
 func (d *Decision) Size(least, most int) string {
-	return scenarios.GroupSize(least, most, d.Concurrency)
+	return scenario.GroupSize(least, most, d.Concurrency)
 }
 
 // Unit is what the autoscaler counts: "member" or "pod".

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An Incident is one that a day took its times from.
@@ -61,7 +61,7 @@ func (i *Incident) words() string {
 func lasting(draws []Draw, of func(Draw) time.Duration) string {
 	sum := 0.0
 	for _, d := range draws {
-		if of(d) == scenarios.Forever {
+		if of(d) == scenario.Forever {
 			return "from then on"
 		}
 		sum += of(d).Seconds()

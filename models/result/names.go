@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // SplitName splits a metric's name from its labels: lag.records{group=g} is
@@ -44,7 +44,7 @@ func LedgerNames() []string {
 func FailureNames() []string { return []string{"records.retried", "records.dead_lettered"} }
 
 func namesUnder(prefix string) (names []string) {
-	for _, m := range scenarios.Metrics() {
+	for _, m := range scenario.Metrics() {
 		if strings.HasPrefix(m.Name, prefix) {
 			names = append(names, m.Name)
 		}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Set is everything known of one scenario's runs, simulated or measured. Its
@@ -72,7 +72,7 @@ const mostInstants = 10_000
 
 // MostInstants is how many steps a scenario's time lines have at most, if nothing ends its drain
 // before its time.
-func MostInstants(spec *scenarios.Spec, step time.Duration) int {
+func MostInstants(spec *scenario.Spec, step time.Duration) int {
 	return min(int((spec.Duration+spec.Drain)/step)+1, mostInstants)
 }
 

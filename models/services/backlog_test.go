@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/services"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -18,23 +18,23 @@ func TestMergedBacklogs(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	const lasts = 40 * time.Second
-	shop := scenarios.Service{Instances: 2, Threads: 2, Time: fixed(time.Millisecond), Timeout: ever} // 4,000/s
-	front := scenarios.Service{Instances: 2, Threads: 500, Time: fixed(0), Calls: []int{1}, Timeout: 20 * time.Millisecond, Retries: 2}
-	wide := scenarios.Service{Instances: 2, Threads: 20, Time: fixed(time.Millisecond), Timeout: ever, Network: time.Millisecond}
+	shop := scenario.Service{Instances: 2, Threads: 2, Time: fixed(time.Millisecond), Timeout: ever} // 4,000/s
+	front := scenario.Service{Instances: 2, Threads: 500, Time: fixed(0), Calls: []int{1}, Timeout: 20 * time.Millisecond, Retries: 2}
+	wide := scenario.Service{Instances: 2, Threads: 20, Time: fixed(time.Millisecond), Timeout: ever, Network: time.Millisecond}
 	for name, c := range map[string]struct {
-		requests scenarios.Requests
-		services []scenarios.Service
+		requests scenario.Requests
+		services []scenario.Service
 		trouble  *services.Trouble // of the first instance, from 20 s to 35 s
 	}{
-		"no timeout":       {scenarios.Requests{Timeout: ever}, []scenarios.Service{shop}, nil},
-		"long timeout":     {scenarios.Requests{Timeout: 20 * time.Second}, []scenarios.Service{shop}, nil},
-		"retries":          {scenarios.Requests{Timeout: 10 * time.Second, Retries: 2}, []scenarios.Service{shop}, nil},
-		"backoff":          {scenarios.Requests{Timeout: time.Second, Retries: 2, Backoff: 15 * time.Second, Buffer: math.MaxInt}, []scenarios.Service{shop}, nil},
-		"full buffer":      {scenarios.Requests{Timeout: 10 * time.Second, Retries: 1, Backoff: 20 * time.Second, Buffer: 100_000}, []scenarios.Service{shop}, nil},
-		"nested calls":     {scenarios.Requests{Timeout: ever}, []scenarios.Service{front, shop}, nil},
-		"crash":            {scenarios.Requests{Timeout: ever, Retries: 1}, []scenarios.Service{shop}, &services.Trouble{Slow: 1, Down: true}},
-		"slow instance":    {scenarios.Requests{Timeout: 5 * time.Second, Retries: 1}, []scenarios.Service{wide}, &services.Trouble{Slow: 1000}},
-		"only the timeout": {scenarios.Requests{Timeout: 10 * time.Minute}, []scenarios.Service{wide}, nil},
+		"no timeout":       {scenario.Requests{Timeout: ever}, []scenario.Service{shop}, nil},
+		"long timeout":     {scenario.Requests{Timeout: 20 * time.Second}, []scenario.Service{shop}, nil},
+		"retries":          {scenario.Requests{Timeout: 10 * time.Second, Retries: 2}, []scenario.Service{shop}, nil},
+		"backoff":          {scenario.Requests{Timeout: time.Second, Retries: 2, Backoff: 15 * time.Second, Buffer: math.MaxInt}, []scenario.Service{shop}, nil},
+		"full buffer":      {scenario.Requests{Timeout: 10 * time.Second, Retries: 1, Backoff: 20 * time.Second, Buffer: 100_000}, []scenario.Service{shop}, nil},
+		"nested calls":     {scenario.Requests{Timeout: ever}, []scenario.Service{front, shop}, nil},
+		"crash":            {scenario.Requests{Timeout: ever, Retries: 1}, []scenario.Service{shop}, &services.Trouble{Slow: 1, Down: true}},
+		"slow instance":    {scenario.Requests{Timeout: 5 * time.Second, Retries: 1}, []scenario.Service{wide}, &services.Trouble{Slow: 1000}},
+		"only the timeout": {scenario.Requests{Timeout: 10 * time.Minute}, []scenario.Service{wide}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

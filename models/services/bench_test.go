@@ -4,19 +4,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // four is a request's way through four services, with timeouts.
 func four(lasts time.Duration) *stage {
-	lognormal := scenarios.ServiceTime{Distribution: scenarios.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
-	return play(10000, lasts, scenarios.Requests{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
-		scenarios.Service{Instances: 20, Threads: 200, Time: fixed(500 * time.Microsecond), Calls: []int{1}, Timeout: 2 * time.Second},
-		scenarios.Service{Instances: 20, Threads: 64, Time: fixed(time.Millisecond), Calls: []int{2, 3}, Timeout: time.Second, Retries: 2},
-		scenarios.Service{Instances: 12, Threads: 128, Time: lognormal, Timeout: ever},
-		scenarios.Service{Instances: 6, Threads: 256, Time: fixed(300 * time.Microsecond), Timeout: ever})
+	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
+	return play(10000, lasts, scenario.Requests{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
+		scenario.Service{Instances: 20, Threads: 200, Time: fixed(500 * time.Microsecond), Calls: []int{1}, Timeout: 2 * time.Second},
+		scenario.Service{Instances: 20, Threads: 64, Time: fixed(time.Millisecond), Calls: []int{2, 3}, Timeout: time.Second, Retries: 2},
+		scenario.Service{Instances: 12, Threads: 128, Time: lognormal, Timeout: ever},
+		scenario.Service{Instances: 6, Threads: 256, Time: fixed(300 * time.Microsecond), Timeout: ever})
 }
 
 func (s *stage) step() {

@@ -5,15 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-const ever = scenarios.Forever
+const ever = scenario.Forever
 
 // A stage is services with who asks them, for a time.
 type stage struct {
@@ -22,12 +22,12 @@ type stage struct {
 }
 
 // play has requests come at a rate to the first service.
-func play(rate float64, lasts time.Duration, requests scenarios.Requests, all ...scenarios.Service) *stage {
+func play(rate float64, lasts time.Duration, requests scenario.Requests, all ...scenario.Service) *stage {
 	s := &stage{}
-	requests.Arrivals, requests.Buffer = scenarios.Poisson, max(requests.Buffer, 1)
-	requests.Rate = scenarios.Curve{Shape: scenarios.ConstantRate, Peak: unit.Rate(rate), Weekend: 1}
+	requests.Arrivals, requests.Buffer = scenario.Poisson, max(requests.Buffer, 1)
+	requests.Rate = scenario.Curve{Shape: scenario.ConstantRate, Peak: unit.Rate(rate), Weekend: 1}
 	s.run = services.New(services.Options{
-		Services: all, Requests: []scenarios.Requests{requests}, Curves: []*workload.Curve{workload.NewCurve(requests.Rate, lasts)},
+		Services: all, Requests: []scenario.Requests{requests}, Curves: []*workload.Curve{workload.NewCurve(requests.Rate, lasts)},
 		Seed: 1, Engine: &s.engine, Kind: 1, End: sim.Time(lasts),
 	})
 	return s
@@ -49,12 +49,12 @@ func since(before, now tally.Requests) (total, answered int64) {
 	return now.Total - before.Total, now.Answered - before.Answered
 }
 
-func fixed(d time.Duration) scenarios.ServiceTime {
-	return scenarios.ServiceTime{Distribution: scenarios.FixedTime, Time: d}
+func fixed(d time.Duration) scenario.ServiceTime {
+	return scenario.ServiceTime{Distribution: scenario.FixedTime, Time: d}
 }
 
-func exponential(d time.Duration) scenarios.ServiceTime {
-	return scenarios.ServiceTime{Distribution: scenarios.ExponentialTime, Time: d}
+func exponential(d time.Duration) scenario.ServiceTime {
+	return scenario.ServiceTime{Distribution: scenario.ExponentialTime, Time: d}
 }
 
 func near(t *testing.T, what string, got, want, tolerance float64) {
@@ -68,14 +68,14 @@ func near(t *testing.T, what string, got, want, tolerance float64) {
 // Queueing Systems, vol. 1, 1975), with Erlang C(10, 8) = 0.40918; that of lognormal times is Pollaczek's and Khinchine's.
 func TestQueues(t *testing.T) {
 	t.Parallel()
-	lognormal := scenarios.ServiceTime{Distribution: scenarios.LognormalTime, Time: time.Millisecond, P99: 4 * time.Millisecond}
+	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalTime, Time: time.Millisecond, P99: 4 * time.Millisecond}
 	v := math.Pow(math.Log(4)/2.3263479, 2) // of the logarithm
 	mean, square := math.Exp(v/2)/1000, math.Exp(2*v)/1e6
 	for _, c := range []struct {
 		name    string
 		rate    float64
 		threads int
-		time    scenarios.ServiceTime
+		time    scenario.ServiceTime
 		want    float64 // s
 		// tolerance is four standard errors: by Daley (1968) that of M/M/1 at 0.9 is √(359/n), and less for the others.
 		tolerance float64
@@ -88,7 +88,7 @@ func TestQueues(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			lasts := time.Duration(1e6 / c.rate * float64(time.Second))
-			s := play(c.rate, lasts, scenarios.Requests{Timeout: ever}, scenarios.Service{Instances: 1, Threads: c.threads, Time: c.time, Timeout: ever})
+			s := play(c.rate, lasts, scenario.Requests{Timeout: ever}, scenario.Service{Instances: 1, Threads: c.threads, Time: c.time, Timeout: ever})
 			ends := s.until(2 * lasts)
 			near(t, "the mean latency", ends.Latency.Mean()/1e9, c.want, c.tolerance)
 		})
@@ -100,9 +100,9 @@ func TestQueues(t *testing.T) {
 func TestALoopWithTimeouts(t *testing.T) {
 	t.Parallel()
 	const threads, retries, lasts = 8, 2, 30 * time.Second
-	s := play(10000, lasts, scenarios.Requests{Timeout: ever},
-		scenarios.Service{Instances: 1, Threads: threads, Calls: []int{1}, Timeout: time.Millisecond, Retries: retries, Time: fixed(0)},
-		scenarios.Service{Instances: 1, Threads: 1_000_000, Time: exponential(time.Millisecond), Timeout: ever})
+	s := play(10000, lasts, scenario.Requests{Timeout: ever},
+		scenario.Service{Instances: 1, Threads: threads, Calls: []int{1}, Timeout: time.Millisecond, Retries: retries, Time: fixed(0)},
+		scenario.Service{Instances: 1, Threads: 1_000_000, Time: exponential(time.Millisecond), Timeout: ever})
 	ends := s.until(lasts)
 	q := math.Exp(-1)
 	fails := math.Pow(q, retries+1)
@@ -123,7 +123,7 @@ func TestRetriesKeepAServiceDown(t *testing.T) {
 		stays   bool // down
 	}{{280, 1, true}, {280, 0, false}, {140, 1, false}} {
 		const trouble, over, later, end = 60 * time.Second, 70 * time.Second, 10 * time.Minute, 12 * time.Minute
-		s := play(c.rate, end, scenarios.Requests{Timeout: time.Second, Retries: c.retries}, scenarios.Service{
+		s := play(c.rate, end, scenario.Requests{Timeout: time.Second, Retries: c.retries}, scenario.Service{
 			Instances: 1, Threads: 30, Time: exponential(100 * time.Millisecond), Timeout: ever,
 		})
 		before := s.until(trouble)

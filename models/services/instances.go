@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -37,8 +37,8 @@ type Trouble struct {
 }
 
 // TroubleOf is that of a fault that hits services.
-func TroubleOf(f *scenarios.Fault) Trouble {
-	return Trouble{Slow: max(1, f.Factor), Errors: f.Share, Down: f.Kind == scenarios.ServiceCrash}
+func TroubleOf(f *scenario.Fault) Trouble {
+	return Trouble{Slow: max(1, f.Factor), Errors: f.Share, Down: f.Kind == scenario.ServiceCrash}
 }
 
 // Break begins a trouble of an instance, from 0, of a service.
@@ -103,14 +103,14 @@ func (r *Run) crash(now sim.Time, i int32) {
 
 // A law is that of a random time, with what its draws have in common.
 type law struct {
-	kind  scenarios.Distribution
+	kind  scenario.Distribution
 	time  time.Duration
 	sigma float64
 }
 
-func newLaw(t *scenarios.ServiceTime) law {
+func newLaw(t *scenario.ServiceTime) law {
 	l := law{kind: t.Distribution, time: t.Time}
-	if l.kind == scenarios.LognormalTime {
+	if l.kind == scenario.LognormalTime {
 		l.sigma = math.Log(float64(t.P99)/float64(t.Time)) / rng.Z99
 	}
 	return l
@@ -118,11 +118,11 @@ func newLaw(t *scenarios.ServiceTime) law {
 
 func (l *law) draw(s *rng.Stream) time.Duration {
 	switch l.kind {
-	case scenarios.ExponentialTime:
+	case scenario.ExponentialTime:
 		return s.ExpDuration(l.time)
-	case scenarios.LognormalTime:
+	case scenario.LognormalTime:
 		return time.Duration(math.Round(float64(l.time) * math.Exp(l.sigma*s.Norm())))
-	case scenarios.FixedTime:
+	case scenario.FixedTime:
 	}
 	return l.time
 }

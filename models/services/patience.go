@@ -3,11 +3,11 @@ package services
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-const forever = scenarios.Forever
+const forever = scenario.Forever
 
 // A try is a call that somebody waits for until a time.
 type try struct {

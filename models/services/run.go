@@ -15,17 +15,17 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // Options say what there is, and in whose events it runs.
 type Options struct {
-	Services []scenarios.Service
-	Requests []scenarios.Requests
+	Services []scenario.Service
+	Requests []scenario.Requests
 	Curves   []*workload.Curve // rates of Requests; nil: they are made with Run.Request
 	Readers  [][]int           // the services that each of those calls who do so with Ask
 	GivesUp  []bool            // by reader: a call that fails ends what it has asked for; else, and where this is nil, it is repeated
@@ -123,7 +123,7 @@ func New(o Options) *Run {
 		}
 	}
 	for i, calls := range o.Readers {
-		p := party{calls: calls, timeout: forever, retries: math.MaxInt32, backoff: scenarios.CallAgain}
+		p := party{calls: calls, timeout: forever, retries: math.MaxInt32, backoff: scenario.CallAgain}
 		if o.GivesUp != nil && o.GivesUp[i] {
 			p.retries = 0
 		}

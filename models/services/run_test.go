@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -22,10 +22,10 @@ func TestEachRequestHasOneEnd(t *testing.T) {
 	for seed := range uint64(200) {
 		draw := rng.New(seed, "test", "services")
 		pick := func(n int) int { return draw.IntN(n) }
-		var all []scenarios.Service
+		var all []scenario.Service
 		count := 1 + pick(5)
 		for i := range count {
-			v := scenarios.Service{
+			v := scenario.Service{
 				Instances: 1 + pick(4), Threads: 1 + pick(6), Timeout: ever, Retries: pick(3), Backoff: time.Duration(pick(2)) * 10 * time.Millisecond,
 				Network: time.Duration(pick(2)) * time.Millisecond, Time: exponential(time.Duration(pick(10)) * time.Millisecond),
 			}
@@ -40,7 +40,7 @@ func TestEachRequestHasOneEnd(t *testing.T) {
 			all = append(all, v)
 		}
 		const lasts = 10 * time.Second
-		s := play(float64(50+pick(500)), lasts, scenarios.Requests{Timeout: time.Duration(1+pick(200)) * time.Millisecond, Retries: pick(4), Backoff: 50 * time.Millisecond, Buffer: pick(20)}, all...)
+		s := play(float64(50+pick(500)), lasts, scenario.Requests{Timeout: time.Duration(1+pick(200)) * time.Millisecond, Retries: pick(4), Backoff: 50 * time.Millisecond, Buffer: pick(20)}, all...)
 		add := func() {
 			if e := s.run.Requests()[0]; e.Total != e.Answered+e.Failed+e.Dropped+e.InFlight {
 				t.Fatalf("seed %d: %d requests, of which %d are answered, %d failed, %d dropped and %d under way", seed, e.Total, e.Answered, e.Failed, e.Dropped, e.InFlight)
@@ -66,7 +66,7 @@ func TestEachRequestHasOneEnd(t *testing.T) {
 // TestTheBufferIsFull: of requests that all have to be tried again, those have room that the buffer holds.
 func TestTheBufferIsFull(t *testing.T) {
 	t.Parallel()
-	s := play(100, time.Second, scenarios.Requests{Timeout: ever, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenarios.Service{Instances: 1, Threads: 1, Time: fixed(0)})
+	s := play(100, time.Second, scenario.Requests{Timeout: ever, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{Instances: 1, Threads: 1, Time: fixed(0)})
 	s.run.Break(0, 0, 0, services.Trouble{Slow: 1, Down: true})
 	if e := s.until(time.Hour); e.Failed != 30 || e.Dropped != e.Total-30 {
 		t.Errorf("of %d requests %d failed and %d are dropped; want 30, and all others", e.Total, e.Failed, e.Dropped)
@@ -76,10 +76,10 @@ func TestTheBufferIsFull(t *testing.T) {
 // TestWhoWaitsForWhom: one slow store takes all threads of who calls it, and of who calls that.
 func TestWhoWaitsForWhom(t *testing.T) {
 	t.Parallel()
-	s := play(1000, 20*time.Second, scenarios.Requests{Timeout: ever},
-		scenarios.Service{Instances: 2, Threads: 20, Time: fixed(0), Calls: []int{1}, Timeout: ever},
-		scenarios.Service{Instances: 3, Threads: 7, Time: fixed(0), Calls: []int{2}, Timeout: ever},
-		scenarios.Service{Instances: 4, Threads: 8, Time: fixed(5 * time.Millisecond), Timeout: ever})
+	s := play(1000, 20*time.Second, scenario.Requests{Timeout: ever},
+		scenario.Service{Instances: 2, Threads: 20, Time: fixed(0), Calls: []int{1}, Timeout: ever},
+		scenario.Service{Instances: 3, Threads: 7, Time: fixed(0), Calls: []int{2}, Timeout: ever},
+		scenario.Service{Instances: 4, Threads: 8, Time: fixed(5 * time.Millisecond), Timeout: ever})
 	s.until(10 * time.Second)
 	if jams := s.run.Jams(); len(jams) > 0 {
 		t.Errorf("nothing is broken, and %v have no free thread", jams)
@@ -111,14 +111,14 @@ func (p *press) Answered(now sim.Time, who int32, tag int64, _ bool) {
 func TestOutside(t *testing.T) {
 	t.Parallel()
 	p := &press{stage: &stage{}}
-	curve := scenarios.Curve{Shape: scenarios.ConstantRate, Peak: unit.Rate(10), Weekend: 1}
+	curve := scenario.Curve{Shape: scenario.ConstantRate, Peak: unit.Rate(10), Weekend: 1}
 	publishes := 0
 	p.run = services.New(services.Options{
-		Services: []scenarios.Service{
+		Services: []scenario.Service{
 			{Instances: 1, Threads: 1, Time: fixed(time.Millisecond), Publishes: &publishes, Timeout: ever},
 			{Instances: 1, Threads: 1, Time: fixed(2 * time.Millisecond), Timeout: ever},
 		},
-		Requests: []scenarios.Requests{{Rate: curve, Arrivals: scenarios.Even, Timeout: ever}}, Curves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
+		Requests: []scenario.Requests{{Rate: curve, Arrivals: scenario.Even, Timeout: ever}}, Curves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
 		Readers: [][]int{{1, 1}}, Engine: &p.engine, Kind: 1, End: sim.Time(time.Second), Outside: p,
 	})
 	p.run.Ask(sim.Time(2*time.Second), 0, 7, 8)

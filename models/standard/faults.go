@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A fault is one that every cluster meets.
@@ -19,11 +19,11 @@ type fault struct {
 
 // A setup is what faults are chosen by.
 type setup struct {
-	spec    *scenarios.Spec
-	cluster *scenarios.Cluster
-	topic   *scenarios.Topic // whose first partition is hit
-	away    time.Duration    // long enough that others are elected
-	start   time.Duration    // until a broker that returns serves
+	spec    *scenario.Spec
+	cluster *scenario.Cluster
+	topic   *scenario.Topic // whose first partition is hit
+	away    time.Duration   // long enough that others are elected
+	start   time.Duration   // until a broker that returns serves
 }
 
 // level is how long clients and brokers take to be as they were once everybody is back, beside what
@@ -32,7 +32,7 @@ type setup struct {
 const level = 30 * time.Second
 
 // setupOf looks at the cluster of the first producer: there the topic with the most copies is hit.
-func setupOf(spec *scenarios.Spec) setup {
+func setupOf(spec *scenario.Spec) setup {
 	s := setup{spec: spec}
 	for i := range spec.Producers {
 		for _, t := range spec.Producers[i].Writes() {
@@ -54,7 +54,7 @@ func setupOf(spec *scenarios.Spec) setup {
 }
 
 // faults are the standard ones.
-func faults(spec *scenarios.Spec) []fault {
+func faults(spec *scenario.Spec) []fault {
 	s := setupOf(spec)
 	if s.topic == nil {
 		return []fault{{words: "all standard faults", why: "no producer writes anything"}}
@@ -163,7 +163,7 @@ func (s *setup) rollingRestart() fault {
 	if time.Duration(brokers)*each > room {
 		if racks := s.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
 			f.words, target = "the brokers of a rack restart, one after the other", "rack "+racks[0]
-			brokers = len(slices.DeleteFunc(slices.Clone(s.cluster.Brokers), func(b scenarios.Broker) bool { return b.Rack != racks[0] }))
+			brokers = len(slices.DeleteFunc(slices.Clone(s.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
 		}
 	}
 	f.lasts = time.Duration(brokers)*each + level
@@ -180,7 +180,7 @@ func (s *setup) rollingRestart() fault {
 // session is over.
 func (s *setup) consumerCrash() fault {
 	f := fault{name: "consumer-crash", words: "a consumer crashes"}
-	at := slices.IndexFunc(s.spec.Groups, func(g scenarios.Group) bool { return g.Members > 0 })
+	at := slices.IndexFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Members > 0 })
 	if at < 0 {
 		f.why = "there is no consumer group, or none that begins with a member"
 		return f
@@ -207,7 +207,7 @@ func (s *setup) catchUp(behind time.Duration) time.Duration {
 }
 
 // read is how many records a second a group gets at the peak.
-func (s *setup) read(g *scenarios.Group) float64 {
+func (s *setup) read(g *scenario.Group) float64 {
 	rate := 0.0
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]

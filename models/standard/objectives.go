@@ -5,17 +5,17 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // objectives are those of a scenario that any fault is to leave alone: on records that are lost,
 // there twice or out of order, as a list has them. One that wants to see a loss speaks of the scenario's own faults.
-func objectives(spec *scenarios.Spec) []string {
+func objectives(spec *scenario.Spec) []string {
 	var kept []string
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
 		name, _ := result.SplitName(o.Metric)
-		m, known := scenarios.MetricByName(name)
+		m, known := scenario.MetricByName(name)
 		if known && aboutRecords(name) && wantsBetter(o, m.Better) {
 			kept = append(kept, strconv.Quote(o.Expression))
 		}
@@ -33,27 +33,27 @@ func aboutRecords(metric string) bool {
 }
 
 // wantsBetter reports whether an objective bounds a metric on its worse side.
-func wantsBetter(o *scenarios.Objective, better scenarios.Direction) bool {
-	if o.Aggregate != scenarios.AggregateProbability {
+func wantsBetter(o *scenario.Objective, better scenario.Direction) bool {
+	if o.Aggregate != scenario.AggregateProbability {
 		return bounds(o.Op, better)
 	}
-	likely := scenarios.LessIsBetter // what it gives a probability of is bad
+	likely := scenario.LessIsBetter // what it gives a probability of is bad
 	if bounds(o.InnerOp, better) {
-		likely = scenarios.MoreIsBetter
+		likely = scenario.MoreIsBetter
 	}
 	return bounds(o.Op, likely)
 }
 
 // bounds reports whether a comparison keeps a value on its better side.
-func bounds(op scenarios.Op, better scenarios.Direction) bool {
+func bounds(op scenario.Op, better scenario.Direction) bool {
 	switch op {
-	case scenarios.OpLess, scenarios.OpLessEqual:
-		return better == scenarios.LessIsBetter
-	case scenarios.OpGreater, scenarios.OpGreaterEqual:
-		return better == scenarios.MoreIsBetter
-	case scenarios.OpEqual:
+	case scenario.OpLess, scenario.OpLessEqual:
+		return better == scenario.LessIsBetter
+	case scenario.OpGreater, scenario.OpGreaterEqual:
+		return better == scenario.MoreIsBetter
+	case scenario.OpEqual:
 		return true
-	case scenarios.OpNotEqual:
+	case scenario.OpNotEqual:
 	}
 	return false
 }

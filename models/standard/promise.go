@@ -6,11 +6,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // BrokenPromise says where records are gone that settings promised to keep, whatever a scenario breaks; "" where none are.
-func BrokenPromise(spec *scenarios.Spec, set *result.Set) string {
+func BrokenPromise(spec *scenario.Spec, set *result.Set) string {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		lost, found := set.Metric("records.lost.acked{producer=" + p.Name + "}")

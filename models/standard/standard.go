@@ -11,16 +11,17 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Case is a scenario with one standard fault.
 type Case struct {
 	Name  string // a stable name: broker-crash
 	Words string // what happens in it: one broker crashes
-	Spec  *scenarios.Spec
+	Spec  *scenario.Spec
 	// Set is what makes it of the scenario, for --set.
-	Set []scenarios.Override
+	Set []scenario.Override
 }
 
 // Times of a case.
@@ -30,28 +31,28 @@ const (
 )
 
 // Of makes the cases of a scenario, and says of each fault that it cannot have why. read reads the
-// files that the scenario names, as in scenarios.ParseFiles; nil: it names none.
+// files that the scenario names, as in parse.Scenario; nil: it names none.
 //
 // Each case has one fault instead of the scenario's, and lasts until all is level again. A load that
 // varies is at its peak throughout. Of the objectives those on loss, duplicates and order are left:
 // others speak of the scenario's own faults.
-func Of(spec *scenarios.Spec, read scenarios.ReadFile) (cases []Case, skipped []string) {
+func Of(spec *scenario.Spec, read parse.ReadFile) (cases []Case, skipped []string) {
 	if _, err := models.ChoosePlane(spec, "auto"); err != nil {
 		return nil, []string{"all standard faults: " + err.Error()}
 	}
-	common := append(steadyLoad(spec), scenarios.Override{Path: "warmup", Value: "5 s"}, scenarios.Override{Path: "objectives", Value: list(objectives(spec))})
+	common := append(steadyLoad(spec), scenario.Override{Path: "warmup", Value: "5 s"}, scenario.Override{Path: "objectives", Value: list(objectives(spec))})
 	for _, f := range faults(spec) {
 		if f.why != "" {
 			skipped = append(skipped, f.words+": "+f.why)
 			continue
 		}
 		c := Case{Name: f.name, Words: f.words, Set: append(slices.Clip(common),
-			scenarios.Override{Path: "description", Value: f.words},
-			scenarios.Override{Path: "duration", Value: seconds(min(longest, calm+f.lasts))},
-			scenarios.Override{Path: "faults", Value: list(f.faults)},
+			scenario.Override{Path: "description", Value: f.words},
+			scenario.Override{Path: "duration", Value: seconds(min(longest, calm+f.lasts))},
+			scenario.Override{Path: "faults", Value: list(f.faults)},
 		)}
 		var err error
-		if c.Spec, err = parse(spec, c.Set, read); err != nil {
+		if c.Spec, err = reparse(spec, c.Set, read); err != nil {
 			skipped = append(skipped, f.words+": "+err.Error())
 			continue
 		}
@@ -60,10 +61,10 @@ func Of(spec *scenarios.Spec, read scenarios.ReadFile) (cases []Case, skipped []
 	return cases, skipped
 }
 
-// parse is the scenario with other values for some keys, if something runs it.
-func parse(spec *scenarios.Spec, set []scenarios.Override, read scenarios.ReadFile) (*scenarios.Spec, error) {
+// reparse is the scenario with other values for some keys, if something runs it.
+func reparse(spec *scenario.Spec, set []scenario.Override, read parse.ReadFile) (*scenario.Spec, error) {
 	all := append(slices.Clip(spec.Overrides), set...)
-	other, problems := scenarios.ParseFiles(spec.Source, []byte(spec.Text), all, read)
+	other, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{Overrides: all, ReadFile: read})
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}
@@ -74,15 +75,15 @@ func parse(spec *scenarios.Spec, set []scenarios.Override, read scenarios.ReadFi
 }
 
 // steadyLoad lets producers and callers whose rate varies go on at their peak.
-func steadyLoad(spec *scenarios.Spec) []scenarios.Override {
-	var set []scenarios.Override
-	steady := func(path string, rate *scenarios.Curve) {
-		if rate.Shape != scenarios.ConstantRate || len(rate.Bursts) > 0 {
-			set = append(set, scenarios.Override{Path: path + ".rate", Value: strconv.FormatFloat(peak(rate), 'f', -1, 64) + "/s"})
+func steadyLoad(spec *scenario.Spec) []scenario.Override {
+	var set []scenario.Override
+	steady := func(path string, rate *scenario.Curve) {
+		if rate.Shape != scenario.ConstantRate || len(rate.Bursts) > 0 {
+			set = append(set, scenario.Override{Path: path + ".rate", Value: strconv.FormatFloat(peak(rate), 'f', -1, 64) + "/s"})
 		}
 	}
 	for i := range spec.Producers {
-		publishes := func(s scenarios.Service) bool { return s.Publishes != nil && *s.Publishes == i }
+		publishes := func(s scenario.Service) bool { return s.Publishes != nil && *s.Publishes == i }
 		if p := &spec.Producers[i]; !slices.ContainsFunc(spec.Services, publishes) { // else it has the rate of its callers
 			steady("producers."+p.Name, &p.Rate)
 		}
@@ -94,7 +95,7 @@ func steadyLoad(spec *scenarios.Spec) []scenarios.Override {
 }
 
 // peak is the highest rate of a curve, without its bursts.
-func peak(c *scenarios.Curve) float64 {
+func peak(c *scenario.Curve) float64 {
 	highest := c.Peak
 	for _, point := range c.Points {
 		highest = max(highest, point.Rate)

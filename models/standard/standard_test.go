@@ -10,13 +10,15 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func parseText(t *testing.T, source string, set ...string) *scenarios.Spec {
+func parseText(t *testing.T, source string, set ...string) *scenario.Spec {
 	t.Helper()
-	var overrides []scenarios.Override
+	var overrides []scenario.Override
 	for _, text := range set {
-		o, err := scenarios.ParseOverride(text)
+		o, err := parse.ParseOverride(text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -24,7 +26,7 @@ func parseText(t *testing.T, source string, set ...string) *scenarios.Spec {
 	}
 	spec, problems := scenarios.Parse("test.yaml", []byte(source), overrides)
 	if len(problems) > 0 {
-		t.Fatal(scenarios.RenderProblems([]byte(source), problems))
+		t.Fatal(parse.RenderProblems([]byte(source), problems))
 	}
 	return spec
 }

@@ -3,7 +3,7 @@ package workload
 import (
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -19,7 +19,7 @@ import (
 // answers are when its next record is there to be sent: a Poisson process too.
 type Arrivals struct {
 	curve     *Curve
-	kind      scenarios.Arrivals
+	kind      scenario.Arrivals
 	instances float64
 	phase     float64  // even: of the first record, in records of the instance
 	count     float64  // even: records so far
@@ -30,11 +30,11 @@ type Arrivals struct {
 
 // NewArrivals returns the arrivals of one of the instances of a producer,
 // 0 ≤ instance < instances. The stream is used by Poisson arrivals only.
-func NewArrivals(c *Curve, kind scenarios.Arrivals, instance, instances int, stream rng.Stream) Arrivals {
+func NewArrivals(c *Curve, kind scenario.Arrivals, instance, instances int, stream rng.Stream) Arrivals {
 	if instance < 0 || instance >= instances {
 		panic(fmt.Sprintf("workload: instance %d of %d", instance, instances))
 	}
-	if kind < scenarios.Poisson || kind > scenarios.Published {
+	if kind < scenario.Poisson || kind > scenario.Published {
 		panic(fmt.Sprintf("workload: unknown arrivals %d", kind))
 	}
 	return Arrivals{
@@ -46,11 +46,11 @@ func NewArrivals(c *Curve, kind scenarios.Arrivals, instance, instances int, str
 // Next is the instant of the next record, never before the one before, or
 // sim.Never when the curve has ended.
 func (a *Arrivals) Next() sim.Time {
-	if a.kind == scenarios.Published { // whoever publishes them makes them
+	if a.kind == scenario.Published { // whoever publishes them makes them
 		return sim.Never
 	}
 	var n float64
-	if a.kind == scenarios.Even {
+	if a.kind == scenario.Even {
 		n = (a.count + a.phase) * a.instances
 		a.count++
 	} else {

@@ -9,7 +9,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -28,7 +28,7 @@ const (
 // everything else is a polynomial, so that each segment integrates in closed
 // form.
 type Curve struct {
-	spec     scenarios.Curve
+	spec     scenario.Curve
 	end      sim.Time
 	segments []segment
 	total    float64 // records from 0 to end
@@ -60,18 +60,18 @@ type line struct{ start, slope float64 }
 // NewCurve returns the curve that c describes from 0 to end. Before its first
 // step the rate is 0; a trace keeps its first rate before its first point and
 // its last one after the last. It panics on what a valid Spec cannot have.
-func NewCurve(c scenarios.Curve, end time.Duration) *Curve {
+func NewCurve(c scenario.Curve, end time.Duration) *Curve {
 	u := &Curve{spec: c, end: sim.Time(end)}
 	switch c.Shape {
-	case scenarios.ConstantRate:
-	case scenarios.DiurnalRate:
+	case scenario.ConstantRate:
+	case scenario.DiurnalRate:
 		if c.Period <= 0 {
 			panic(fmt.Sprintf("workload: a day curve needs a period, got %v", c.Period))
 		}
 		u.middle = float64(c.Peak+c.Trough) / 2
 		u.amplitude = float64(c.Peak-c.Trough) / 2
 		u.omega = 2 * math.Pi / c.Period.Seconds()
-	case scenarios.StepRate, scenarios.TraceRate:
+	case scenario.StepRate, scenario.TraceRate:
 		if len(c.Points) == 0 {
 			panic("workload: a curve of points has none")
 		}
@@ -135,14 +135,14 @@ func (u *Curve) newSegment(from, to sim.Time) segment {
 	middle := from + (to-from)/2 // inside, where no border matters
 	base := line{start: 1}
 	switch u.spec.Shape {
-	case scenarios.ConstantRate:
+	case scenario.ConstantRate:
 		base.start = float64(u.spec.Peak)
-	case scenarios.DiurnalRate:
+	case scenario.DiurnalRate:
 		s.wave = true
 		s.angle = u.omega * math.Mod((from-sim.Time(u.spec.Phase)).Seconds(), u.spec.Period.Seconds())
-	case scenarios.StepRate:
+	case scenario.StepRate:
 		base.start = u.step(middle)
-	case scenarios.TraceRate:
+	case scenario.TraceRate:
 		base = u.trace(from, middle)
 	}
 	weekend := u.weekend(middle)
@@ -211,7 +211,7 @@ func (u *Curve) trace(from, middle sim.Time) line {
 
 // burstLine is a burst's factor over the segment that starts at from and
 // contains middle.
-func burstLine(b scenarios.Burst, from, middle sim.Time) line {
+func burstLine(b scenario.Burst, from, middle sim.Time) line {
 	rise := sim.Time(b.At)
 	hold := rise + sim.Time(b.Rise)
 	decay := hold + sim.Time(b.Hold)

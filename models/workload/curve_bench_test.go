@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -12,17 +12,17 @@ import (
 // BenchmarkCurve is what a day of steps of 15 s asks of a curve.
 func BenchmarkCurve(b *testing.B) {
 	const step = 15 * time.Second
-	trace := scenarios.Curve{Shape: scenarios.TraceRate, Weekend: 1}
+	trace := scenario.Curve{Shape: scenario.TraceRate, Weekend: 1}
 	for at := time.Duration(0); at < day; at += step {
-		trace.Points = append(trace.Points, scenarios.RatePoint{At: at, Rate: unit.Rate(1000 + at.Minutes())})
+		trace.Points = append(trace.Points, scenario.RatePoint{At: at, Rate: unit.Rate(1000 + at.Minutes())})
 	}
 	bursts := diurnal(1000, 200)
 	for hour := range 24 {
-		bursts.Bursts = append(bursts.Bursts, scenarios.Burst{At: time.Duration(hour) * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute})
+		bursts.Bursts = append(bursts.Bursts, scenario.Burst{At: time.Duration(hour) * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute})
 	}
 	for _, c := range []struct {
 		name  string
-		curve scenarios.Curve
+		curve scenario.Curve
 	}{{"diurnal", diurnal(1000, 200)}, {"bursts", bursts}, {"trace", trace}} {
 		u := NewCurve(c.curve, day)
 		b.Run(c.name+"/new", func(b *testing.B) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -15,12 +15,12 @@ import (
 
 const day = 24 * time.Hour
 
-func constant(rate unit.Rate) scenarios.Curve {
-	return scenarios.Curve{Shape: scenarios.ConstantRate, Peak: rate, Weekend: 1}
+func constant(rate unit.Rate) scenario.Curve {
+	return scenario.Curve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
 }
 
-func diurnal(peak, trough unit.Rate) scenarios.Curve {
-	return scenarios.Curve{Shape: scenarios.DiurnalRate, Peak: peak, Trough: trough, Period: day, Weekend: 1}
+func diurnal(peak, trough unit.Rate) scenario.Curve {
+	return scenario.Curve{Shape: scenario.DiurnalRate, Peak: peak, Trough: trough, Period: day, Weekend: 1}
 }
 
 func at(d time.Duration) sim.Time { return sim.Time(d) }
@@ -55,19 +55,19 @@ func TestDayIsLowAtItsStartAndHighAtNoon(t *testing.T) {
 
 func TestStepsTracesAndBursts(t *testing.T) {
 	t.Parallel()
-	points := []scenarios.RatePoint{{At: 10 * time.Second, Rate: 100}, {At: 20 * time.Second, Rate: 300}}
-	steps := NewCurve(scenarios.Curve{Shape: scenarios.StepRate, Points: points, Weekend: 1}, time.Minute)
+	points := []scenario.RatePoint{{At: 10 * time.Second, Rate: 100}, {At: 20 * time.Second, Rate: 300}}
+	steps := NewCurve(scenario.Curve{Shape: scenario.StepRate, Points: points, Weekend: 1}, time.Minute)
 	near(t, "before the first step", float64(steps.Rate(at(9*time.Second))), 0, 0)
 	near(t, "on a step", float64(steps.Rate(at(10*time.Second))), 100, 0)
 	near(t, "records of steps", steps.Integral(at(30*time.Second)), 1000+3000, 1e-12)
 
-	trace := NewCurve(scenarios.Curve{Shape: scenarios.TraceRate, Points: points, Weekend: 1}, time.Minute)
+	trace := NewCurve(scenario.Curve{Shape: scenario.TraceRate, Points: points, Weekend: 1}, time.Minute)
 	near(t, "before the first point", float64(trace.Rate(0)), 100, 0)
 	near(t, "between points", float64(trace.Rate(at(15*time.Second))), 200, 1e-12)
 	near(t, "records of a trace", trace.Integral(at(30*time.Second)), 1000+2000+3000, 1e-12)
 
 	c := constant(100)
-	c.Bursts = []scenarios.Burst{{At: 10 * time.Second, Factor: 3, Rise: 2 * time.Second, Hold: 5 * time.Second, Decay: 4 * time.Second}}
+	c.Bursts = []scenario.Burst{{At: 10 * time.Second, Factor: 3, Rise: 2 * time.Second, Hold: 5 * time.Second, Decay: 4 * time.Second}}
 	burst := NewCurve(c, time.Minute)
 	near(t, "halfway up", float64(burst.Rate(at(11*time.Second))), 200, 1e-12)
 	near(t, "at the top", float64(burst.Rate(at(13*time.Second))), 300, 1e-12)
@@ -83,8 +83,8 @@ func TestStepsTracesAndBursts(t *testing.T) {
 func TestTheHighestRateIsOneThatIsThere(t *testing.T) {
 	t.Parallel()
 	// (100 + 10x)(3 − x/10) is 300 at x = 0 and 20, and 400 at 10.
-	rising := scenarios.Curve{Shape: scenarios.TraceRate, Weekend: 1, Points: []scenarios.RatePoint{{At: 0, Rate: 100}, {At: 20 * time.Second, Rate: 300}}}
-	rising.Bursts = []scenarios.Burst{{Factor: 3, Decay: 20 * time.Second}}
+	rising := scenario.Curve{Shape: scenario.TraceRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 100}, {At: 20 * time.Second, Rate: 300}}}
+	rising.Bursts = []scenario.Burst{{Factor: 3, Decay: 20 * time.Second}}
 	u := NewCurve(rising, time.Minute)
 	near(t, "highest", float64(u.MaxRate(0, u.End())), 400, 1e-6)
 	near(t, "highest before that", float64(u.MaxRate(0, at(5*time.Second))), 150*2.5, 1e-6)
@@ -92,7 +92,7 @@ func TestTheHighestRateIsOneThatIsThere(t *testing.T) {
 
 	morning := diurnal(1000, 100)
 	morning.Weekend = 0.5
-	morning.Bursts = []scenarios.Burst{
+	morning.Bursts = []scenario.Burst{
 		{At: 6 * time.Hour, Factor: 1.5, Rise: time.Hour, Decay: 5 * time.Hour},
 		{At: 7 * time.Hour, Factor: 0.5, Rise: 3 * time.Hour, Hold: time.Hour, Decay: time.Hour},
 	}
@@ -105,9 +105,9 @@ func TestTheHighestRateIsOneThatIsThere(t *testing.T) {
 }
 
 // randomCurve has any shape, with a weekend and up to three bursts.
-func randomCurve(s *rng.Stream) scenarios.Curve {
-	c := scenarios.Curve{
-		Shape: []scenarios.Shape{scenarios.ConstantRate, scenarios.DiurnalRate, scenarios.StepRate, scenarios.TraceRate}[s.IntN(4)],
+func randomCurve(s *rng.Stream) scenario.Curve {
+	c := scenario.Curve{
+		Shape: []scenario.Shape{scenario.ConstantRate, scenario.DiurnalRate, scenario.StepRate, scenario.TraceRate}[s.IntN(4)],
 		Peak:  unit.Rate(10 + 1000*s.Float64()), Period: time.Duration(60+s.IntN(600)) * time.Second, Weekend: 1,
 	}
 	c.Trough = c.Peak * unit.Rate(s.Float64())
@@ -115,13 +115,13 @@ func randomCurve(s *rng.Stream) scenarios.Curve {
 	if s.Bernoulli(0.5) {
 		c.Weekend = 2 * s.Float64()
 	}
-	if c.Shape == scenarios.StepRate || c.Shape == scenarios.TraceRate {
+	if c.Shape == scenario.StepRate || c.Shape == scenario.TraceRate {
 		for t := time.Duration(0); len(c.Points) < 1+s.IntN(8); t += time.Duration(1+s.IntN(300)) * time.Second {
-			c.Points = append(c.Points, scenarios.RatePoint{At: t, Rate: unit.Rate(s.IntN(500))})
+			c.Points = append(c.Points, scenario.RatePoint{At: t, Rate: unit.Rate(s.IntN(500))})
 		}
 	}
 	for range s.IntN(4) {
-		c.Bursts = append(c.Bursts, scenarios.Burst{
+		c.Bursts = append(c.Bursts, scenario.Burst{
 			At: time.Duration(s.IntN(2000)) * time.Second, Rise: time.Duration(s.IntN(100)) * time.Second,
 			Hold: time.Duration(s.IntN(300)) * time.Second, Decay: time.Duration(s.IntN(100)) * time.Second, Factor: 4 * s.Float64(),
 		})
@@ -178,10 +178,10 @@ func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
 	t.Parallel()
 	c := diurnal(5, 1)
 	c.Weekend = 0.8
-	c.Bursts = []scenarios.Burst{{At: 3 * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute}}
+	c.Bursts = []scenario.Burst{{At: 3 * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute}}
 	u := NewCurve(c, 7*day)
 	const instances = 3
-	for _, kind := range []scenarios.Arrivals{scenarios.Poisson, scenarios.Even} {
+	for _, kind := range []scenario.Arrivals{scenario.Poisson, scenario.Even} {
 		buckets := make([]float64, 7*24)
 		total := 0.0
 		for i := range instances {
@@ -197,7 +197,7 @@ func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
 			}
 		}
 		want := u.Integral(u.End())
-		if kind == scenarios.Even {
+		if kind == scenario.Even {
 			near(t, "even arrivals", total, want, 1/want) // one record for each phase cut off
 			for h, n := range buckets {
 				hour := u.Integral(at(time.Duration(h+1)*time.Hour)) - u.Integral(at(time.Duration(h)*time.Hour))
@@ -226,8 +226,8 @@ func TestArrivalsOfferWhatIsConfigured(t *testing.T) {
 func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 	t.Parallel()
 	u := NewCurve(constant(1000), time.Second)
-	a := NewArrivals(u, scenarios.Even, 0, 2, rng.Stream{})
-	b := NewArrivals(u, scenarios.Even, 1, 2, rng.Stream{})
+	a := NewArrivals(u, scenario.Even, 0, 2, rng.Stream{})
+	b := NewArrivals(u, scenario.Even, 1, 2, rng.Stream{})
 	for i := range 4 {
 		want := time.Duration(500+1000*i) * time.Microsecond
 		next := &a
@@ -242,8 +242,8 @@ func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 
 func TestNothingComesAtRateZero(t *testing.T) {
 	t.Parallel()
-	for _, c := range []scenarios.Curve{constant(0), {Shape: scenarios.StepRate, Weekend: 1, Points: []scenarios.RatePoint{{At: 0, Rate: 0}}}} {
-		a := NewArrivals(NewCurve(c, time.Hour), scenarios.Poisson, 0, 1, rng.New(1, "a", "b"))
+	for _, c := range []scenario.Curve{constant(0), {Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 0}}}} {
+		a := NewArrivals(NewCurve(c, time.Hour), scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
 		if got := a.Next(); got != sim.Never {
 			t.Errorf("a record comes at %v of a curve without any", got)
 		}
@@ -253,9 +253,9 @@ func TestNothingComesAtRateZero(t *testing.T) {
 func TestNextAllocatesNothing(t *testing.T) {
 	c := diurnal(1000, 200)
 	u := NewCurve(c, day)
-	a := NewArrivals(u, scenarios.Poisson, 0, 1, rng.New(1, "a", "b"))
-	keys := NewKeys(scenarios.Keys{Count: 1000, Skew: 0.9})
-	sizes := NewSizes(scenarios.RecordSize{Mean: 1000, P99: 4000})
+	a := NewArrivals(u, scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
+	keys := NewKeys(scenario.Keys{Count: 1000, Skew: 0.9})
+	sizes := NewSizes(scenario.RecordSize{Mean: 1000, P99: 4000})
 	s := rng.New(1, "k", "k")
 	if n := testing.AllocsPerRun(1000, func() {
 		a.Next()
@@ -269,11 +269,11 @@ func TestNextAllocatesNothing(t *testing.T) {
 func BenchmarkNext(b *testing.B) {
 	for _, c := range []struct {
 		name  string
-		curve scenarios.Curve
+		curve scenario.Curve
 	}{{"constant", constant(1000)}, {"diurnal", diurnal(1000, 200)}} {
 		b.Run(c.name, func(b *testing.B) {
 			u := NewCurve(c.curve, 365*day)
-			a := NewArrivals(u, scenarios.Poisson, 0, 1, rng.New(1, "a", "b"))
+			a := NewArrivals(u, scenario.Poisson, 0, 1, rng.New(1, "a", "b"))
 			b.ReportAllocs()
 			for b.Loop() {
 				a.Next()

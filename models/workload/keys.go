@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -24,7 +24,7 @@ type Keys struct {
 const mostTabled = 1 << 20
 
 // NewKeys returns the law of k's keys. It panics if there are none.
-func NewKeys(k scenarios.Keys) *Keys {
+func NewKeys(k scenario.Keys) *Keys {
 	if k.Count < 1 || k.Count > math.MaxInt32 || k.Skew < 0 {
 		panic(fmt.Sprintf("workload: %d keys of skew %g", k.Count, k.Skew))
 	}
@@ -50,7 +50,7 @@ func (k *Keys) Next(stream *rng.Stream) int32 {
 
 // weigh is the weight of each key, ∝ 1/(k+1)^skew, and the sum of all. Those behind the first
 // mostTabled are in the sum alone.
-func weigh(k scenarios.Keys) (weights []float64, sum float64) {
+func weigh(k scenario.Keys) (weights []float64, sum float64) {
 	weights = make([]float64, min(k.Count, mostTabled))
 	if len(weights) < k.Count {
 		z := newZipf(k)
@@ -72,13 +72,13 @@ type Shares struct {
 
 // keyed is what shares follow from.
 type keyed struct {
-	keys       scenarios.Keys
+	keys       scenario.Keys
 	partitions int
 }
 
 // Of is the part of the records of k's keys that each partition gets. Rare keys beyond the first
 // million come to all partitions alike.
-func (s *Shares) Of(k scenarios.Keys, partitions int) []float64 {
+func (s *Shares) Of(k scenario.Keys, partitions int) []float64 {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	shares, known := s.known[keyed{k, partitions}]

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -38,7 +38,7 @@ func TestKeysFollowZipf(t *testing.T) {
 	t.Parallel()
 	for _, skew := range []float64{0, 0.5, 0.9, 1, 1.5, 10} {
 		const count, draws = 200, 100_000
-		k := scenarios.Keys{Count: count, Skew: skew}
+		k := scenario.Keys{Count: count, Skew: skew}
 		weights, sum := weigh(k)
 		for name, keys := range map[string]*Keys{"few": NewKeys(k), "many": {many: newZipf(k)}} {
 			s := rng.New(1, "keys", "draws")
@@ -72,7 +72,7 @@ func TestVeryManyKeys(t *testing.T) {
 		{1, 7.485471 / 21.300482}, // H(1000) and H(10⁹) = ln 10⁹ + γ
 		{2, 1.643935 / 1.644934},
 	} {
-		keys, s := NewKeys(scenarios.Keys{Count: count, Skew: c.skew}), rng.New(1, "keys", "draws")
+		keys, s := NewKeys(scenario.Keys{Count: count, Skew: c.skew}), rng.New(1, "keys", "draws")
 		frequent := 0.0
 		for range draws {
 			if keys.Next(&s) < 1000 {
@@ -88,7 +88,7 @@ func TestVeryManyKeys(t *testing.T) {
 // Partitions share the records of all keys, the rare ones included.
 func TestVeryManyKeysHavePartitions(t *testing.T) {
 	t.Parallel()
-	total, shares := 0.0, new(Shares).Of(scenarios.Keys{Count: 100_000_000}, 12)
+	total, shares := 0.0, new(Shares).Of(scenario.Keys{Count: 100_000_000}, 12)
 	for p, share := range shares {
 		total += share
 		if math.Abs(share-1.0/12) > 0.001 {
@@ -103,7 +103,7 @@ func TestVeryManyKeysHavePartitions(t *testing.T) {
 func BenchmarkKeys(b *testing.B) {
 	for name, count := range map[string]int{"few": 10_000, "many": 100_000_000} {
 		b.Run(name, func(b *testing.B) {
-			keys, s := NewKeys(scenarios.Keys{Count: count, Skew: 0.9}), rng.New(1, "keys", "draws")
+			keys, s := NewKeys(scenario.Keys{Count: count, Skew: 0.9}), rng.New(1, "keys", "draws")
 			for b.Loop() {
 				PartitionOfKey(keys.Next(&s), 12)
 			}
@@ -113,13 +113,13 @@ func BenchmarkKeys(b *testing.B) {
 
 func TestSizesHaveTheirMeanAndPercentile(t *testing.T) {
 	t.Parallel()
-	fixed := NewSizes(scenarios.RecordSize{Mean: 100, P99: 100, Fixed: true})
+	fixed := NewSizes(scenario.RecordSize{Mean: 100, P99: 100, Fixed: true})
 	s := rng.New(1, "sizes", "draws")
 	if got := fixed.Next(&s); got != 100 {
 		t.Errorf("a fixed size of 100 is %d", got)
 	}
 	for _, p99 := range []unit.Bytes{2000, 5000, 12000} {
-		sizes := NewSizes(scenarios.RecordSize{Mean: 1000, P99: p99})
+		sizes := NewSizes(scenario.RecordSize{Mean: 1000, P99: p99})
 		const draws = 400_000
 		all := make([]unit.Bytes, draws)
 		sum, squares := 0.0, 0.0

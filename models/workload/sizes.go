@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -17,7 +17,7 @@ type Sizes struct {
 
 // NewSizes returns the law with r's mean and 99th percentile. It panics if there is
 // none (rng.LognormalSigma).
-func NewSizes(r scenarios.RecordSize) Sizes {
+func NewSizes(r scenario.RecordSize) Sizes {
 	if r.Mean < 1 || !r.Fixed && r.P99 < r.Mean {
 		panic(fmt.Sprintf("workload: record sizes of mean %d and 99th percentile %d", r.Mean, r.P99))
 	}

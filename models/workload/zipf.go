@@ -3,7 +3,7 @@ package workload
 import (
 	"math"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -63,7 +63,7 @@ type zipf struct {
 	first, last float64 // where the first piece begins and the last one ends, as areas
 }
 
-func newZipf(k scenarios.Keys) *zipf {
+func newZipf(k scenario.Keys) *zipf {
 	z := &zipf{skew: k.Skew, count: float64(k.Count)}
 	z.first, z.last = z.area(1.5)-1, z.area(z.count+0.5)
 	return z

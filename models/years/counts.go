@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Counts are values of a run, one a column.
@@ -37,7 +37,7 @@ const (
 )
 
 // ruleOf is how a metric adds up over incidents. Distributions of latencies and lag do not.
-func ruleOf(metric *scenarios.Metric) rule {
+func ruleOf(metric *scenario.Metric) rule {
 	switch {
 	case metric.Name == delivered || metric.Name == inFlight:
 		return rest
@@ -60,7 +60,7 @@ func (s *Study) simulateQuiet(ctx context.Context) error {
 	observed := c.Sheet.Observations()
 	for i := range observed {
 		base, _ := result.SplitName(observed[i].Name)
-		metric, found := scenarios.MetricByName(base)
+		metric, found := scenario.MetricByName(base)
 		col := column{name: observed[i].Name}
 		if found {
 			col.rule = ruleOf(&metric)

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -26,18 +26,18 @@ const (
 
 // example is an incident as the truth model can play it: the scenario's own cluster and clients, with the load of
 // that hour. note says in what it differs from the incident. It is nil where the model cannot, or takes too long.
-func (s *setup) example(x *incident) (spec *scenarios.Spec, note string) {
+func (s *setup) example(x *incident) (spec *scenario.Spec, note string) {
 	own := *s.spec
 	var cut string
 	own.Faults, own.Duration, cut = shown(x.faults)
 	own.Warmup, own.Objectives = calm/2, nil
-	if len(own.UnsupportedBy(scenarios.BatchPlane)) > 0 {
+	if len(own.UnsupportedBy(scenario.BatchPlane)) > 0 {
 		return nil, ""
 	}
 	own.Producers = slices.Clone(own.Producers)
 	for i := range own.Producers {
 		rate := workload.NewCurve(own.Producers[i].Rate, s.period).Rate(sim.Time((x.faults[0].At - before) % s.period))
-		own.Producers[i].Rate = scenarios.Curve{Shape: scenarios.ConstantRate, Peak: rate, Weekend: 1}
+		own.Producers[i].Rate = scenario.Curve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
 	}
 	notes := []string{cut}
 	if share := affordable(&own); share == 0 {
@@ -50,7 +50,7 @@ func (s *setup) example(x *incident) (spec *scenarios.Spec, note string) {
 }
 
 // affordable is the part of the load with which a scenario takes no more than mostShown; 0: none is small enough.
-func affordable(spec *scenarios.Spec) float64 {
+func affordable(spec *scenario.Spec) float64 {
 	less, share := *spec, 1.0
 	for ; share > leastShown; share /= 2 {
 		less.Producers = withLoad(spec.Producers, share)
@@ -62,7 +62,7 @@ func affordable(spec *scenarios.Spec) float64 {
 }
 
 // withLoad are producers that write that part of their records.
-func withLoad(producers []scenarios.Producer, share float64) []scenarios.Producer {
+func withLoad(producers []scenario.Producer, share float64) []scenario.Producer {
 	less := slices.Clone(producers)
 	for i := range less {
 		less[i].Rate.Peak *= unit.Rate(share)
@@ -72,7 +72,7 @@ func withLoad(producers []scenarios.Producer, share float64) []scenarios.Produce
 
 // shown are faults that follow each other as before, and none of them for longer than people look at. cut says how long
 // they really take, where that is longer.
-func shown(faults []scenarios.Fault) (short []scenarios.Fault, ends time.Duration, cut string) {
+func shown(faults []scenario.Fault) (short []scenario.Fault, ends time.Duration, cut string) {
 	var instants []time.Duration
 	for i := range faults {
 		instants = append(instants, faults[i].At, faults[i].At+faults[i].Duration)

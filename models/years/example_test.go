@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestExamplesAreOfTheReadersCluster: an example has all brokers and the names of the scenario, the load of its hour,
@@ -31,9 +32,9 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: machine_loss, 
 			t.Fatal(problems)
 		}
 		s := setup{spec: spec, period: periodOf(spec)}
-		x := incident{faults: []scenarios.Fault{{
-			Kind: scenarios.MachineLoss, At: before + 30*time.Hour, Duration: 6 * time.Hour, // at six in the morning
-			Target: scenarios.Target{Kind: scenarios.TargetBroker, Node: 4},
+		x := incident{faults: []scenario.Fault{{
+			Kind: scenario.MachineLoss, At: before + 30*time.Hour, Duration: 6 * time.Hour, // at six in the morning
+			Target: scenario.Target{Kind: scenario.TargetBroker, Node: 4},
 		}}}
 		own, note := s.example(&x)
 		if own == nil {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -71,8 +71,8 @@ func (s *Study) addPairs(ctx context.Context) error {
 
 // needsTwo says whether some producer is refused where two copies are away.
 func (s *setup) needsTwo() bool {
-	return slices.ContainsFunc(s.spec.Producers, func(p scenarios.Producer) bool {
-		return p.Config.Acks == scenarios.AcksAll && slices.ContainsFunc(p.Writes(), func(t int) bool {
+	return slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool {
+		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.Writes(), func(t int) bool {
 			topic := &s.spec.Topics[t]
 			return topic.ReplicationFactor > 2 && topic.Config.MinInsyncReplicas > topic.ReplicationFactor-2
 		})
@@ -101,14 +101,14 @@ func (s *Study) meetings(first, n int, rates []float64, all float64) []pair {
 			continue
 		}
 		together := slices.Concat(x.faults, faults)
-		slices.SortStableFunc(together, func(a, b scenarios.Fault) int { return int(a.At - b.At) })
+		slices.SortStableFunc(together, func(a, b scenario.Fault) int { return int(a.At - b.At) })
 		found = append(found, pair{incident{faults: together, number: x.number}, each, first, second})
 	}
 	return found
 }
 
 // meet says whether faults hit a partition that lacks a copy already, and leave it another one.
-func (s *setup) meet(outages []flow.Outage, faults []scenarios.Fault, at sim.Time, placed [][]int) bool {
+func (s *setup) meet(outages []flow.Outage, faults []scenario.Fault, at sim.Time, placed [][]int) bool {
 	down, hit := make(map[int]bool), make(map[int]bool)
 	for _, o := range outages {
 		if o.From <= at && at < o.From.Add(max(lasting(o), time.Second)) {

@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Report is what the result is made of.
 func (s *Study) Report() *result.Years {
 	w := s.weight(s.table.column(s.table.at(lostAcked)))
-	y := &result.Years{Span: float64(s.setup.spec.Duration) / float64(scenarios.Year), Sets: s.sets, Effective: w.effective, Largest: w.largest}
+	y := &result.Years{Span: float64(s.setup.spec.Duration) / float64(scenario.Year), Sets: s.sets, Effective: w.effective, Largest: w.largest}
 	if l := s.latency; l != nil && l.Count() > 0 {
 		y.Latency = result.YearLatency{Median: l.Quantile(0.5) / 1e9, P99: l.Quantile(0.99) / 1e9}
 	}

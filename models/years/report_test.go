@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestPartsHoldWhatRunsDoNotRuleOut: crashes that lost nothing in 12 incidents may still lose something,
@@ -12,7 +12,7 @@ import (
 // pairs, though only these have lost any.
 func TestPartsHoldWhatRunsDoNotRuleOut(t *testing.T) {
 	t.Parallel()
-	s := &Study{setup: setup{spec: &scenarios.Spec{Duration: scenarios.Year}}}
+	s := &Study{setup: setup{spec: &scenario.Spec{Duration: scenario.Year}}}
 	s.table.columns = []column{{generated, adds}}
 	for _, name := range result.LostNames() {
 		s.table.columns = append(s.table.columns, column{name, adds})
@@ -49,7 +49,7 @@ func TestWhatTakesManyBrokersIsNamedSo(t *testing.T) {
 	t.Parallel()
 	s := &setup{}
 	for each, want := range map[string]string{"machine": "a broker's machine is lost", "cluster": "machine loss in a cluster"} {
-		f := scenarios.Fault{Kind: scenarios.MachineLoss, Process: &scenarios.FaultProcess{Each: each}}
+		f := scenario.Fault{Kind: scenario.MachineLoss, Process: &scenario.FaultProcess{Each: each}}
 		if got := s.words(&f); got != want {
 			t.Errorf("each %s: %q, want %q", each, got, want)
 		}

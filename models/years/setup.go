@@ -7,17 +7,17 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A setup is what a scenario says of its brokers, of where partitions stand on them, and of what fails.
 type setup struct {
-	spec   *scenarios.Spec
+	spec   *scenario.Spec
 	period time.Duration // after which the load is as before
 	// placements are where partitions stand, by number of a run.
 	placements [][][]int
-	peaks      []float64            // records/s at the peak, by partition
-	units      [][]scenarios.Target // what may fail, by fault
+	peaks      []float64           // records/s at the peak, by partition
+	units      [][]scenario.Target // what may fail, by fault
 	keyed      *workload.Shares
 }
 
@@ -26,7 +26,7 @@ const longestPeriod = 14 * 24 * time.Hour
 
 // periodOf is the time after which a scenario's load is as before: a day, a week with weekends, the
 // length of a trace.
-func periodOf(spec *scenarios.Spec) time.Duration {
+func periodOf(spec *scenario.Spec) time.Duration {
 	longest := time.Hour
 	for i := range spec.Producers {
 		c := &spec.Producers[i].Rate
@@ -88,7 +88,7 @@ func (s *setup) spares(x *incident) bool {
 }
 
 // partition is the place of a target's partition among all.
-func (s *setup) partition(t *scenarios.Target) int {
+func (s *setup) partition(t *scenario.Target) int {
 	before := 0
 	for i := range t.Topic {
 		before += s.spec.Topics[i].Partitions
@@ -97,18 +97,18 @@ func (s *setup) partition(t *scenarios.Target) int {
 }
 
 // brokersOf are those that a target names, numbered through all clusters.
-func (s *setup) brokersOf(t *scenarios.Target) []int {
+func (s *setup) brokersOf(t *scenario.Target) []int {
 	before := 0
 	for i := range t.Cluster {
 		before += len(s.spec.Clusters[i].Brokers)
 	}
 	switch t.Kind { //nolint:exhaustive // the others are no brokers, or meet nobody by chance
-	case scenarios.TargetBroker:
+	case scenario.TargetBroker:
 		return []int{before + t.Node}
-	case scenarios.TargetRack, scenarios.TargetCluster:
+	case scenario.TargetRack, scenario.TargetCluster:
 		var all []int
 		for b := range s.spec.Clusters[t.Cluster].Brokers {
-			if t.Kind == scenarios.TargetCluster || s.spec.Clusters[t.Cluster].Brokers[b].Rack == t.Rack {
+			if t.Kind == scenario.TargetCluster || s.spec.Clusters[t.Cluster].Brokers[b].Rack == t.Rack {
 				all = append(all, before+b+1)
 			}
 		}
@@ -118,13 +118,13 @@ func (s *setup) brokersOf(t *scenarios.Target) []int {
 }
 
 // brokerAt is the target that a broker's number through all clusters stands for.
-func (s *setup) brokerAt(number int) scenarios.Target {
+func (s *setup) brokerAt(number int) scenario.Target {
 	for i := range s.spec.Clusters {
 		if n := len(s.spec.Clusters[i].Brokers); number > n {
 			number -= n
 			continue
 		}
-		return scenarios.Target{Kind: scenarios.TargetBroker, Cluster: i, Node: number}
+		return scenario.Target{Kind: scenario.TargetBroker, Cluster: i, Node: number}
 	}
 	panic(fmt.Sprintf("years: there is no broker %d", number))
 }
@@ -132,5 +132,5 @@ func (s *setup) brokerAt(number int) scenarios.Target {
 // confirmed says whether all producers wait for all copies. What they are told is written then is on
 // each copy in sync, so that nothing is lost while one of them is untouched.
 func (s *setup) confirmed() bool {
-	return !slices.ContainsFunc(s.spec.Producers, func(p scenarios.Producer) bool { return p.Config.Acks != scenarios.AcksAll })
+	return !slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll })
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -96,24 +96,24 @@ func (s *setup) kindOf(fault int) kind {
 }
 
 // words say what fails.
-func (s *setup) words(f *scenarios.Fault) string {
+func (s *setup) words(f *scenario.Fault) string {
 	if f.Process.Cause != "" {
 		return f.Process.Cause
 	}
 	plain := *f
 	plain.Duration = 0
-	if each := f.Process.Each; (each == "rack" || each == "cluster") && f.Kind != scenarios.RackLoss { // it takes many brokers
+	if each := f.Process.Each; (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss { // it takes many brokers
 		return strings.ReplaceAll(f.Kind.String(), "_", " ") + " in a " + each
 	}
-	return strings.TrimSuffix(impact.Words([]scenarios.Fault{plain}), " for 0s")
+	return strings.TrimSuffix(impact.Words([]scenario.Fault{plain}), " for 0s")
 }
 
 // perRun is how often a random fault comes in a run.
-func (s *setup) perRun(f *scenarios.Fault) float64 {
-	if f.Process.Law == scenarios.TracedFaults {
+func (s *setup) perRun(f *scenario.Fault) float64 {
+	if f.Process.Law == scenario.TracedFaults {
 		return float64(len(f.Process.Failures))
 	}
-	return s.spec.FailuresPerYear(f) * float64(s.spec.Duration) / float64(scenarios.Year)
+	return s.spec.FailuresPerYear(f) * float64(s.spec.Duration) / float64(scenario.Year)
 }
 
 // single is the n-th of some examples of a random fault: its hours are spread evenly over the period, and its
@@ -126,16 +126,16 @@ func (s *setup) single(fault, n, of int) incident {
 }
 
 // failure is one failure of a random fault, at a time.
-func (s *setup) failure(fault int, at time.Duration, n int, draws *rng.Stream) []scenarios.Fault {
+func (s *setup) failure(fault int, at time.Duration, n int, draws *rng.Stream) []scenario.Fault {
 	f := &s.spec.Faults[fault]
-	var faults []scenarios.Fault
-	if p := f.Process; p.Law == scenarios.TracedFaults {
+	var faults []scenario.Fault
+	if p := f.Process; p.Law == scenario.TracedFaults {
 		if len(p.Failures) == 0 {
 			return nil
 		}
 		one := *f
 		one.Process, one.Drawn, one.Duration, one.Target = nil, true, away(&p.Duration, n), p.Failures[n%len(p.Failures)].Target
-		faults = []scenarios.Fault{one}
+		faults = []scenario.Fault{one}
 	} else {
 		units := s.units[fault]
 		if len(units) == 0 {
@@ -157,7 +157,7 @@ const apart = 30 * time.Second
 const parts = 3
 
 // away is a time away: of equal parts of its law the mean of one, in turn.
-func away(d *scenarios.RandomDuration, n int) time.Duration {
+func away(d *scenario.RandomDuration, n int) time.Duration {
 	const steps = 20
 	sum, quantile := 0.0, quantiles(d)
 	for i := range steps {
@@ -167,14 +167,14 @@ func away(d *scenarios.RandomDuration, n int) time.Duration {
 }
 
 // quantiles are those of a time away, in nanoseconds.
-func quantiles(d *scenarios.RandomDuration) func(p float64) float64 {
+func quantiles(d *scenario.RandomDuration) func(p float64) float64 {
 	switch d.Distribution {
-	case scenarios.ExponentialTime:
+	case scenario.ExponentialTime:
 		return func(p float64) float64 { return -math.Log1p(-p) * float64(d.Mean) }
-	case scenarios.LognormalTime:
+	case scenario.LognormalTime:
 		sigma := math.Log(float64(d.P99)/float64(d.Median)) / rng.Z99
 		return func(p float64) float64 { return float64(d.Median) * math.Exp(sigma*math.Sqrt2*math.Erfinv(2*p-1)) }
-	case scenarios.FixedTime:
+	case scenario.FixedTime:
 	}
 	return func(float64) float64 { return float64(d.Mean) }
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -18,17 +18,17 @@ func TestStakesAreThoseOfThePartitionsHit(t *testing.T) {
 	const load = 100.0
 	for _, c := range []struct {
 		name    string
-		acks    scenarios.Acks
+		acks    scenario.Acks
 		brokers []kafka.BrokerID // each a minute after the one before
 		want    stake
 	}{
-		{"a leader", scenarios.AcksLeader, []kafka.BrokerID{1}, stake{led: load}},
-		{"a leader that waits for others", scenarios.AcksAll, []kafka.BrokerID{1}, stake{}},
-		{"all copies", scenarios.AcksAll, []kafka.BrokerID{1, 2}, stake{gone: load * (time.Minute + written).Seconds()}},
-		{"nobody", scenarios.AcksLeader, nil, stake{}},
+		{"a leader", scenario.AcksLeader, []kafka.BrokerID{1}, stake{led: load}},
+		{"a leader that waits for others", scenario.AcksAll, []kafka.BrokerID{1}, stake{}},
+		{"all copies", scenario.AcksAll, []kafka.BrokerID{1, 2}, stake{gone: load * (time.Minute + written).Seconds()}},
+		{"nobody", scenario.AcksLeader, nil, stake{}},
 	} {
 		s := setup{
-			spec:       &scenarios.Spec{Producers: []scenarios.Producer{{Config: scenarios.ProducerConfig{Acks: c.acks}}}, Groups: make([]scenarios.Group, 1)},
+			spec:       &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: c.acks}}}, Groups: make([]scenario.Group, 1)},
 			placements: [][][]int{{{1, 2}, {2, 3}, {3, 1}}},
 			peaks:      []float64{load, load, load},
 		}

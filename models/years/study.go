@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -58,7 +58,7 @@ type kind struct {
 
 // An incident is faults that meet, and what they cost.
 type incident struct {
-	faults []scenarios.Fault
+	faults []scenario.Fault
 	number int           // of the run, which says where partitions stand
 	fine   bool          // its price is of the Fine market
 	extra  time.Duration // added to its run, for brokers that take long to catch up
@@ -66,7 +66,7 @@ type incident struct {
 }
 
 // New simulates what the faults of a scenario cost.
-func New(ctx context.Context, spec *scenarios.Spec, options Options) (*Study, error) {
+func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, error) {
 	s := &Study{Options: options, setup: setup{spec: spec, period: periodOf(spec), keyed: new(workload.Shares)}}
 	s.setup.findPeaks()
 	for i := range spec.Faults {
@@ -177,7 +177,7 @@ func (s *Study) ceiling(x *incident) float64 {
 	for i := range x.faults {
 		f := &x.faults[i]
 		brokers := s.setup.brokersOf(&f.Target)
-		if f.Target.Kind == scenarios.TargetLeaderOf || f.Target.Kind == scenarios.TargetFollowerOf {
+		if f.Target.Kind == scenario.TargetLeaderOf || f.Target.Kind == scenario.TargetFollowerOf {
 			brokers = s.setup.placements[x.number][s.setup.partition(&f.Target)]
 		}
 		for _, b := range brokers {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -67,10 +67,10 @@ func TestChosenStandForAll(t *testing.T) {
 // a long tail.
 func TestTimesAwayKeepTheirMean(t *testing.T) {
 	t.Parallel()
-	for _, d := range []scenarios.RandomDuration{
-		{Distribution: scenarios.FixedTime, Mean: time.Hour},
-		{Distribution: scenarios.ExponentialTime, Mean: time.Hour},
-		{Distribution: scenarios.LognormalTime, Median: 10 * time.Minute, P99: 2 * time.Hour},
+	for _, d := range []scenario.RandomDuration{
+		{Distribution: scenario.FixedTime, Mean: time.Hour},
+		{Distribution: scenario.ExponentialTime, Mean: time.Hour},
+		{Distribution: scenario.LognormalTime, Median: 10 * time.Minute, P99: 2 * time.Hour},
 	} {
 		sum := time.Duration(0)
 		for n := range parts {

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/markov"
 	"github.com/kafkasim/kafkasim/models/failures"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/models/markov"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -37,7 +37,7 @@ type way struct {
 type outage struct {
 	markov.Outage
 	fault int
-	kind  scenarios.FaultKind
+	kind  scenario.FaultKind
 	extra time.Duration // that they lack something after they are back
 }
 
@@ -109,7 +109,7 @@ func (s *Study) addWays(ctx context.Context, k kind, ways []way) error {
 // destroys says whether a way takes the data of all copies, of partitions that nobody reads: then
 // records are lost for certain.
 func (s *setup) destroys(w *way) bool {
-	return len(s.spec.Groups) == 0 && !slices.ContainsFunc(w.Begun, func(b markov.Begun) bool { return w.outages[b.Outage].kind != scenarios.DiskLoss })
+	return len(s.spec.Groups) == 0 && !slices.ContainsFunc(w.Begun, func(b markov.Begun) bool { return w.outages[b.Outage].kind != scenario.DiskLoss })
 }
 
 // written is how long a machine keeps records in memory only, at most: the kernel writes pages that are
@@ -121,15 +121,15 @@ const written = time.Minute
 // takes a disk or a machine that has lost its data. Where two copies are needed to write, the one before
 // has all of it too, and leads if it is eligible.
 func (s *setup) harms(w *way) bool {
-	if !s.confirmed() || slices.ContainsFunc(s.spec.Topics, func(t scenarios.Topic) bool { return t.Config.UncleanElection }) {
+	if !s.confirmed() || slices.ContainsFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Config.UncleanElection }) {
 		return true
 	}
 	last := w.Begun[len(w.Begun)-1]
 	if !loses(w.outages[last.Outage].kind) {
 		return false
 	}
-	alone := slices.ContainsFunc(s.spec.Clusters, func(c scenarios.Cluster) bool { return !c.ELR }) ||
-		slices.ContainsFunc(s.spec.Topics, func(t scenarios.Topic) bool { return t.Config.MinInsyncReplicas < 2 })
+	alone := slices.ContainsFunc(s.spec.Clusters, func(c scenario.Cluster) bool { return !c.ELR }) ||
+		slices.ContainsFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Config.MinInsyncReplicas < 2 })
 	if alone || len(w.outages[last.Outage].Takes) > 1 || len(w.Begun) < 2 {
 		return true
 	}
@@ -138,14 +138,14 @@ func (s *setup) harms(w *way) bool {
 }
 
 // loses says whether a fault takes records from a copy.
-func loses(kind scenarios.FaultKind) bool {
-	return kind == scenarios.DiskLoss || kind == scenarios.MachineLoss || kind == scenarios.RackLoss
+func loses(kind scenario.FaultKind) bool {
+	return kind == scenario.DiskLoss || kind == scenario.MachineLoss || kind == scenario.RackLoss
 }
 
 // faultsOf are a way's faults, at an hour that is a share of the period.
-func (s *setup) faultsOf(w *way, hour float64) []scenarios.Fault {
+func (s *setup) faultsOf(w *way, hour float64) []scenario.Fault {
 	at := before + time.Duration(hour*float64(s.period))
-	var faults []scenarios.Fault
+	var faults []scenario.Fault
 	for _, b := range w.Begun {
 		o := &w.outages[b.Outage]
 		for _, c := range o.Takes {
@@ -193,7 +193,7 @@ func (s *Study) outagesOf(sets [][]int) []outage {
 	var all []outage
 	for i := range s.setup.spec.Faults {
 		f := &s.setup.spec.Faults[i]
-		if f.Process == nil || f.Process.Law == scenarios.TracedFaults {
+		if f.Process == nil || f.Process.Law == scenario.TracedFaults {
 			continue
 		}
 		all = append(all, s.hitsOf(i, sets)...)
@@ -215,17 +215,17 @@ func (s *Study) hitsOf(fault int, sets [][]int) []outage {
 	}
 	yearly := float64(len(units)) * float64(markov.Year) / p.MeanUp() // while it is up
 	extra, quantile := s.extra(fault), quantiles(&p.Duration)
-	outageOf := func(takes []int, kind scenarios.FaultKind, rate float64) outage {
+	outageOf := func(takes []int, kind scenario.FaultKind, rate float64) outage {
 		o := outage{fault: fault, kind: kind, extra: extra}
 		o.Takes, o.Rate, o.Mean = takes, rate, time.Duration(p.Duration.MeanAway())+extra
-		if p.Duration.Distribution != scenarios.ExponentialTime {
+		if p.Duration.Distribution != scenario.ExponentialTime {
 			o.Draw = func(draws *rng.Stream) time.Duration {
 				return max(1, time.Duration(quantile(draws.OpenFloat64()))) + extra
 			}
 		}
 		return o
 	}
-	if units[0].Kind == scenarios.TargetBroker && p.Together == (scenarios.Together{}) && p.Emptied == 0 {
+	if units[0].Kind == scenario.TargetBroker && p.Together == (scenario.Together{}) && p.Emptied == 0 {
 		var all []outage
 		for c := range copies {
 			all = append(all, outageOf([]int{c}, f.Kind, yearly/float64(len(units))))
@@ -240,10 +240,10 @@ func (s *Study) hitsOf(fault int, sets [][]int) []outage {
 			if len(takes) == 0 || len(takes) == copies {
 				continue
 			}
-			i := slices.IndexFunc(found, func(o outage) bool { return o.kind == scenarios.FaultKind(kind) && slices.Equal(o.Takes, takes) })
+			i := slices.IndexFunc(found, func(o outage) bool { return o.kind == scenario.FaultKind(kind) && slices.Equal(o.Takes, takes) })
 			if i < 0 {
 				i = len(found)
-				found = append(found, outageOf(takes, scenarios.FaultKind(kind), 0))
+				found = append(found, outageOf(takes, scenario.FaultKind(kind), 0))
 			}
 			found[i].Rate += yearly / events
 		}
@@ -252,8 +252,8 @@ func (s *Study) hitsOf(fault int, sets [][]int) []outage {
 }
 
 // takenOf is which copies of a set faults hit, by kind of fault.
-func (s *setup) takenOf(faults []scenarios.Fault, set []int) [][]int {
-	taken := make([][]int, int(scenarios.Evacuation)+1)
+func (s *setup) takenOf(faults []scenario.Fault, set []int) [][]int {
+	taken := make([][]int, int(scenario.Evacuation)+1)
 	for c, b := range set {
 		for i := range faults {
 			if slices.Contains(s.brokersOf(&faults[i].Target), b) {

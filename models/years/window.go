@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -30,7 +30,7 @@ type counted struct {
 }
 
 // run counts a replication of some hours with these faults and no others.
-func (s *Study) run(ctx context.Context, market *impact.Market, faults []scenarios.Fault, lasts time.Duration, number int) (flow.Count, counts, error) {
+func (s *Study) run(ctx context.Context, market *impact.Market, faults []scenario.Fault, lasts time.Duration, number int) (flow.Count, counts, error) {
 	c, err := s.window(faults, lasts).NewRunner(market).Count(ctx, number)
 	if err != nil {
 		return c, nil, err
@@ -39,7 +39,7 @@ func (s *Study) run(ctx context.Context, market *impact.Market, faults []scenari
 }
 
 // window is some hours of the scenario with these faults.
-func (s *Study) window(faults []scenarios.Fault, lasts time.Duration) *flow.Plane {
+func (s *Study) window(faults []scenario.Fault, lasts time.Duration) *flow.Plane {
 	spec := *s.setup.spec
 	spec.Faults, spec.Duration, spec.Warmup = faults, lasts, 0
 	return flow.Sharing(&spec, s.setup.keyed).After(s.setup.kept(), s.setup.spec.Duration)

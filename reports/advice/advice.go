@@ -10,10 +10,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Lab can run replications of a scenario again, one at a time.
@@ -21,10 +21,10 @@ type Lab struct {
 	// Look tells what happened in a replication, from 0; nil where no incident shows it.
 	Look func(ctx context.Context, replication int) (*eventlog.Story, error)
 	// Follow is Look for a changed scenario.
-	Follow func(ctx context.Context, changed *scenarios.Spec, replication int) (*eventlog.Story, error)
+	Follow func(ctx context.Context, changed *scenario.Spec, replication int) (*eventlog.Story, error)
 	// Again runs a replication of a changed scenario. Unless full is set, the flow model may leave out the
 	// latency and lag that clients have without any fault, which takes most of its time.
-	Again func(ctx context.Context, changed *scenarios.Spec, replication int, full bool) (*result.Set, error)
+	Again func(ctx context.Context, changed *scenario.Spec, replication int, full bool) (*result.Set, error)
 	// Each spreads work over the processors.
 	Each result.Each
 }
@@ -47,7 +47,7 @@ const (
 // A search looks for changes to one scenario. Its costs are counted in runs of the unchanged scenario.
 type search struct {
 	*Lab
-	original *scenarios.Spec
+	original *scenario.Spec
 	set      *result.Set // of the unchanged scenario
 	runs     []int       // the replications in which changes are confirmed, the worst first
 	tries    float64     // limit for the screening of one step
@@ -60,7 +60,7 @@ type search struct {
 //
 // The first change is always confirmed, and so is a second one for a far larger loss. Further work starts
 // only while the search has cost less than tries runs and one confirmation.
-func (l *Lab) find(ctx context.Context, spec *scenarios.Spec, set *result.Set, target string, diagnosed []result.Cure, tries float64) ([]result.Cure, error) {
+func (l *Lab) find(ctx context.Context, spec *scenario.Spec, set *result.Set, target string, diagnosed []result.Cure, tries float64) ([]result.Cure, error) {
 	s := &search{Lab: l, original: spec, set: set, tries: tries, runs: runsToConfirm(set, target, tries)}
 	unchanged := &sample{search: s, spec: spec}
 	if unchanged.isAllowed(target) {

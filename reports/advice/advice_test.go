@@ -10,18 +10,20 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/advice"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/reports/advice"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func parse(tb testing.TB, text string, set ...string) *scenarios.Spec {
+func mustParse(tb testing.TB, text string, set ...string) *scenario.Spec {
 	tb.Helper()
-	var changes []scenarios.Override
+	var changes []scenario.Override
 	for _, s := range set {
-		change, err := scenarios.ParseOverride(s)
+		change, err := parse.ParseOverride(s)
 		if err != nil {
 			tb.Fatal(err)
 		}
@@ -35,12 +37,12 @@ func parse(tb testing.TB, text string, set ...string) *scenarios.Spec {
 }
 
 // judged is the result of a scenario, and who can run it again.
-func judged(tb testing.TB, spec *scenarios.Spec) (*result.Set, *advice.Lab) {
+func judged(tb testing.TB, spec *scenario.Spec) (*result.Set, *advice.Lab) {
 	tb.Helper()
 	return judgedBy(tb, spec, models.Options{Workers: 2, Stock: new(models.Stock)})
 }
 
-func judgedBy(tb testing.TB, spec *scenarios.Spec, options models.Options) (*result.Set, *advice.Lab) {
+func judgedBy(tb testing.TB, spec *scenario.Spec, options models.Options) (*result.Set, *advice.Lab) {
 	tb.Helper()
 	set, err := models.Simulate(tb.Context(), spec, options)
 	if err != nil {
@@ -55,11 +57,11 @@ func judgedBy(tb testing.TB, spec *scenarios.Spec, options models.Options) (*res
 			}
 			return told, err
 		},
-		Follow: func(ctx context.Context, changed *scenarios.Spec, n int) (*eventlog.Story, error) {
+		Follow: func(ctx context.Context, changed *scenario.Spec, n int) (*eventlog.Story, error) {
 			told, _, err := models.Follow(ctx, changed, options, n)
 			return told, err
 		},
-		Again: func(ctx context.Context, changed *scenarios.Spec, n int, full bool) (*result.Set, error) {
+		Again: func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 			if full {
 				return models.Again(ctx, changed, options, n)
 			}
@@ -70,7 +72,7 @@ func judgedBy(tb testing.TB, spec *scenarios.Spec, options models.Options) (*res
 }
 
 // explained is what a run of a scenario is told to come from.
-func explained(t *testing.T, spec *scenarios.Spec) *result.Cause {
+func explained(t *testing.T, spec *scenario.Spec) *result.Cause {
 	t.Helper()
 	set, lab := judged(t, spec)
 	if err := lab.Explain(t.Context(), spec, set); err != nil {
@@ -240,7 +242,7 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 				effort.Long(t, "the other troubles, which take a second each")
 			}
 			t.Parallel()
-			cause := explained(t, parse(t, c.scenario))
+			cause := explained(t, mustParse(t, c.scenario))
 			if cause == nil {
 				t.Fatal("nothing is told of what went wrong")
 			}
@@ -269,7 +271,7 @@ func TestSearchTakesLessThanItsDay(t *testing.T) {
 	for _, name := range effort.Choose(nil, []string{"netflix-day"}, []string{"netflix-day", "keystone-day", "critical-data-with-a-standby"}) {
 		embedded, _ := scenarios.ByName(name)
 		var simulated atomic.Int64
-		spec := parse(t, string(embedded.Source))
+		spec := mustParse(t, string(embedded.Source))
 		set, lab := judgedBy(t, spec, models.Options{Workers: 2, Stock: new(models.Stock), Prices: func(_ string, done, total int) {
 			if done > 0 || total == 0 {
 				simulated.Add(1)
@@ -290,10 +292,10 @@ func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	embedded, _ := scenarios.ByName("controller-is-leader")
-	spec := parse(t, string(embedded.Source), "runs=4", "objectives=[max(produce.stall) < 5 s]")
+	spec := mustParse(t, string(embedded.Source), "runs=4", "objectives=[max(produce.stall) < 5 s]")
 	set, lab := judged(t, spec)
 	again := lab.Again
-	lab.Again = func(ctx context.Context, changed *scenarios.Spec, n int, full bool) (*result.Set, error) {
+	lab.Again = func(ctx context.Context, changed *scenario.Spec, n int, full bool) (*result.Set, error) {
 		if changed.Clusters[0].Controllers == spec.Clusters[0].Controllers || len(changed.Overrides) > len(spec.Overrides)+1 {
 			return nil, errors.New("a bug")
 		}
@@ -306,7 +308,7 @@ func TestAChangeThatBreaksIsPassedOver(t *testing.T) {
 		t.Errorf("advised is %+v; want three controllers, the only change that can be simulated", cures)
 	}
 	ended, end := context.WithCancel(t.Context())
-	lab.Again = func(context.Context, *scenarios.Spec, int, bool) (*result.Set, error) {
+	lab.Again = func(context.Context, *scenario.Spec, int, bool) (*result.Set, error) {
 		end()
 		return nil, ended.Err()
 	}
@@ -320,7 +322,7 @@ func BenchmarkSearch(b *testing.B) {
 	for _, name := range []string{"frozen-leader", "leader-crash-acks-1", "consumer-crash-cooperative", "netflix-day"} {
 		b.Run(name, func(b *testing.B) {
 			embedded, _ := scenarios.ByName(name)
-			spec := parse(b, string(embedded.Source))
+			spec := mustParse(b, string(embedded.Source))
 			var runs, search time.Duration
 			for b.Loop() {
 				began := time.Now()

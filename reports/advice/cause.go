@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // quicklyDone is the number of records that can be simulated in a moment. The search for fixes has a budget of
@@ -27,7 +27,7 @@ const quicklyLived = 4 * 7 * 24 * time.Hour
 
 // Explain keeps in a judged result how what is most pressing in it came about, and what helps. Of a day
 // it is told of one incident, where that shows it.
-func (l *Lab) Explain(ctx context.Context, spec *scenarios.Spec, set *result.Set) error {
+func (l *Lab) Explain(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
 	tries := float64(set.Replications)
 	switch {
 	case set.Plane == "batch" && replicationsAgain(set) < 2: // there is time for the cause at most
@@ -59,7 +59,7 @@ func (l *Lab) Explain(ctx context.Context, spec *scenarios.Spec, set *result.Set
 }
 
 // advise stores a cause in a result, together with the cause of any far larger loss and the tested fixes.
-func (l *Lab) advise(ctx context.Context, spec *scenarios.Spec, set *result.Set, told *explain.Telling, tries float64) (err error) {
+func (l *Lab) advise(ctx context.Context, spec *scenario.Spec, set *result.Set, told *explain.Telling, tries float64) (err error) {
 	cause := told.Cause()
 	set.Cause, cause.Cures = cause, nil
 	var larger *explain.Telling
@@ -99,7 +99,7 @@ func replicationsAgain(set *result.Set) int {
 }
 
 // causeOf is how a metric came about in a replication; nil where there is nothing to tell.
-func (l *Lab) causeOf(ctx context.Context, spec *scenarios.Spec, set *result.Set, metric string, run int) (*explain.Telling, error) {
+func (l *Lab) causeOf(ctx context.Context, spec *scenario.Spec, set *result.Set, metric string, run int) (*explain.Telling, error) {
 	replay := func() (*eventlog.Story, error) { return l.Look(ctx, run) }
 	if set.Plane == "batch" && set.Replications == 1 && !explain.IsQuickToReplay(set) {
 		replay = nil // it would take longer than the run did

@@ -9,13 +9,13 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // causeWith simulates a scenario and returns its result, with the cause and the fixes.
-func causeWith(t *testing.T, spec *scenarios.Spec, options models.Options) *result.Set {
+func causeWith(t *testing.T, spec *scenario.Spec, options models.Options) *result.Set {
 	t.Helper()
 	set, lab := judgedBy(t, spec, options)
 	if err := lab.Explain(t.Context(), spec, set); err != nil {
@@ -47,14 +47,14 @@ func summaryOf(t *testing.T, set *result.Set) string {
 func fixesOf(t *testing.T, text, plane string, flags ...string) ([]result.Cure, string) {
 	t.Helper()
 	options := models.Options{Plane: plane, Workers: 2, Stock: new(models.Stock)}
-	set := causeWith(t, parse(t, text, flags...), options)
+	set := causeWith(t, mustParse(t, text, flags...), options)
 	summary := summaryOf(t, set)
 	if set.Cause == nil || len(set.Cause.Cures) == 0 {
 		t.Fatal("no fix is offered")
 	}
 	for _, cure := range set.Cause.Cures {
 		if e := cure.Effect; e.Runs == set.Replications || e.Proven {
-			changed, err := models.Simulate(t.Context(), parse(t, text, slices.Concat(flags, cure.Set)...), options)
+			changed, err := models.Simulate(t.Context(), mustParse(t, text, slices.Concat(flags, cure.Set)...), options)
 			if err != nil {
 				t.Fatal(err)
 			}

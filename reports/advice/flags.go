@@ -6,20 +6,21 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // withFlags returns a scenario with further PATH=VALUE flags, or nil if it cannot run with them.
-func withFlags(spec *scenarios.Spec, flags []string) *scenarios.Spec {
+func withFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
 	changes := slices.Clone(spec.Overrides)
 	for _, flag := range flags {
-		change, err := scenarios.ParseOverride(flag)
+		change, err := parse.ParseOverride(flag)
 		if err != nil {
 			return nil
 		}
 		changes = append(changes, change)
 	}
-	changed, problems := scenarios.ParseFiles(spec.Source, []byte(spec.Text), changes, scenarios.ReadFiles(spec.Files))
+	changed, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{Overrides: changes, ReadFile: parse.ReadFiles(spec.Files)})
 	if len(problems) > 0 || len(changed.Unrunnable()) > 0 {
 		return nil
 	}
@@ -37,7 +38,7 @@ func addsMachines(flags []string) bool {
 
 // shortened replaces the flags for numbered entries, such as producers.app-1 to producers.app-30, with one
 // flag for producers.app-*, wherever that gives the same scenario.
-func shortened(original, changed *scenarios.Spec, flags []string) []string {
+func shortened(original, changed *scenario.Spec, flags []string) []string {
 	lastNumber := regexp.MustCompile(`^([^=]*\D)\d+([^=\d]*=)`)
 	var patterns []string
 	members := map[string][]string{}

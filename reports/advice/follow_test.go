@@ -96,7 +96,7 @@ type judge struct {
 
 func (j *judge) follow(t *testing.T, followed []string, times int) {
 	t.Helper()
-	cause := explained(t, parse(t, j.text, followed...))
+	cause := explained(t, mustParse(t, j.text, followed...))
 	if cause == nil || len(cause.Cures) == 0 {
 		return
 	}
@@ -117,7 +117,7 @@ func (j *judge) follow(t *testing.T, followed []string, times int) {
 // mean is a metric's mean over all runs; of a distribution that of the greatest values.
 func (j *judge) mean(t *testing.T, changes []string, metric string) float64 {
 	t.Helper()
-	spec := parse(t, j.text, append(slices.Clone(changes), "runs=12", "seed=99")...)
+	spec := mustParse(t, j.text, append(slices.Clone(changes), "runs=12", "seed=99")...)
 	set, known := j.known[spec.SHA256]
 	if !known {
 		var err error

@@ -31,7 +31,7 @@ func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 				ran.Add(1)
 				text, options := severalClients(seed)
 				t.Log(text)
-				cause := causeWith(t, parse(t, text), options).Cause
+				cause := causeWith(t, mustParse(t, text), options).Cause
 				if cause == nil || len(cause.Cures) == 0 {
 					return
 				}
@@ -58,7 +58,7 @@ func TestFixesAreReproducedWithOtherSeeds(t *testing.T) {
 // isReproduced runs a scenario with a fix's flags and another seed, and checks the figure.
 func isReproduced(t *testing.T, text string, options models.Options, cure *result.Cure, seed uint64) bool {
 	t.Helper()
-	set, err := models.Simulate(t.Context(), parse(t, text, append(slices.Clone(cure.Set), fmt.Sprint("seed=", seed))...), options)
+	set, err := models.Simulate(t.Context(), mustParse(t, text, append(slices.Clone(cure.Set), fmt.Sprint("seed=", seed))...), options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,10 +4,10 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // observed estimates the quantity that the scenario's i-th objective judges. It is NaN if no run has it.
@@ -31,28 +31,28 @@ func (s *sample) observed(i int) float64 {
 	switch aggregate := s.spec.Objectives[i].Aggregate; {
 	case len(values) == 0:
 		return math.NaN()
-	case aggregate == scenarios.AggregateMax:
+	case aggregate == scenario.AggregateMax:
 		return slices.Max(values)
-	case aggregate == scenarios.AggregateMin:
+	case aggregate == scenario.AggregateMin:
 		return slices.Min(values)
 	}
 	return s.mean(values)
 }
 
 // violates reports whether a known value is on the wrong side of an objective's limit.
-func violates(o *scenarios.Objective, value float64) bool {
+func violates(o *scenario.Objective, value float64) bool {
 	switch o.Op {
-	case scenarios.OpLess:
+	case scenario.OpLess:
 		return value >= o.Value
-	case scenarios.OpLessEqual:
+	case scenario.OpLessEqual:
 		return value > o.Value
-	case scenarios.OpGreater:
+	case scenario.OpGreater:
 		return value <= o.Value
-	case scenarios.OpGreaterEqual:
+	case scenario.OpGreaterEqual:
 		return value < o.Value
-	case scenarios.OpEqual:
+	case scenario.OpEqual:
 		return value < o.Value || value > o.Value
-	case scenarios.OpNotEqual:
+	case scenario.OpNotEqual:
 	}
 	return value == o.Value
 }

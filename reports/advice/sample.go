@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A sample is a scenario with its results in the runs of a search.
 type sample struct {
 	*search
-	spec  *scenarios.Spec
+	spec  *scenario.Spec
 	flags []string // that turn the unchanged scenario into spec
 	// sets has one single-run result for each of the first search.runs. It is nil for the unchanged
 	// scenario, whose result has all runs.
@@ -103,14 +103,14 @@ func (s *sample) isProven(metric string) bool {
 }
 
 // sparesAll reports whether no fault of a scenario can take an acknowledged record of any producer.
-func sparesAll(spec *scenarios.Spec) bool {
+func sparesAll(spec *scenario.Spec) bool {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		if slices.ContainsFunc(p.Writes(), func(topic int) bool { return !guarantee.Spares(spec, p, topic) }) {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(spec.Groups, func(g scenarios.Group) bool {
+	return !slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
 		return g.Writer != nil && g.Forward != nil && !guarantee.Spares(spec, g.Writer, *g.Forward)
 	})
 }
@@ -145,7 +145,7 @@ func (s *sample) affected(metric string) explain.Affected {
 }
 
 // topicsReadBy returns the names of the topics that some groups read.
-func topicsReadBy(spec *scenarios.Spec, groups []string) []string {
+func topicsReadBy(spec *scenario.Spec, groups []string) []string {
 	var topics []string
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; slices.Contains(groups, g.Name) {
@@ -187,11 +187,11 @@ func (s *sample) names(metric, label string) []string {
 func (s *sample) has(label, name string) bool {
 	switch label {
 	case "producer":
-		return slices.ContainsFunc(s.spec.Producers, func(p scenarios.Producer) bool { return p.Name == name })
+		return slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Name == name })
 	case "topic":
-		return slices.ContainsFunc(s.spec.Topics, func(t scenarios.Topic) bool { return t.Name == name })
+		return slices.ContainsFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Name == name })
 	}
-	return slices.ContainsFunc(s.spec.Groups, func(g scenarios.Group) bool { return g.Name == name })
+	return slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Name == name })
 }
 
 const lostAcked = "records.lost.acked"

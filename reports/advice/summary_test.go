@@ -33,7 +33,7 @@ faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 90 s}]
 	for _, plane := range []string{"batch", "flow"} {
 		t.Run(plane, func(t *testing.T) {
 			t.Parallel()
-			set := causeWith(t, parse(t, text), models.Options{Plane: plane, Workers: 2, Stock: new(models.Stock)})
+			set := causeWith(t, mustParse(t, text), models.Options{Plane: plane, Workers: 2, Stock: new(models.Stock)})
 			wantWords(t, summaryOf(t, set), "most records are lost because the replication factor of audit (2) equals min.insync.replicas",
 				"a smaller loss has another cause: ", "(topic clicks)")
 			if len(set.Cause.Cures) < 2 {
@@ -68,7 +68,7 @@ objectives:
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			set := causeWith(t, parse(t, text+c.objectives), models.Options{Plane: "batch", Workers: 2})
+			set := causeWith(t, mustParse(t, text+c.objectives), models.Options{Plane: "batch", Workers: 2})
 			summary := summaryOf(t, set)
 			if got := strings.Contains(summary, " Fix "); got != c.hasFix {
 				t.Errorf("a fix is offered: %v, want %v", got, c.hasFix)
@@ -86,7 +86,7 @@ objectives:
 // The records expire before the broker is fenced, but no session timeout would give the partition a leader.
 func TestSingleReplicaIsBlamedBeforeItsBrokerIsFenced(t *testing.T) {
 	t.Parallel()
-	cause := explained(t, parse(t, `scenario: single
+	cause := explained(t, mustParse(t, `scenario: single
 duration: 10 s
 drain: 5 s
 runs: 1

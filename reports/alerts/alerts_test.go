@@ -21,6 +21,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // incident has a broker away from 60 s to 150 s, and all members of a group from 120 s to 270 s.
@@ -61,7 +62,7 @@ func simulate(t *testing.T, plane string, watch func(context.Context, *scrape.Ru
 
 func read(t *testing.T, text string) *Rules {
 	t.Helper()
-	rules, problems := Read([]scenarios.RuleFile{{Name: "rules.yaml", Text: text}})
+	rules, problems := Read([]scenario.RuleFile{{Name: "rules.yaml", Text: text}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -271,7 +272,7 @@ func TestMistakesHaveTheirLine(t *testing.T) {
 		"kind: Secret\n---\n": "r: there is no rule in it",
 		"groups: [\n":         "r: line 1",
 	} {
-		if _, problems := Read([]scenarios.RuleFile{{Name: "r", Text: text}}); len(problems) != 1 || !strings.HasPrefix(problems[0].Error(), want) {
+		if _, problems := Read([]scenario.RuleFile{{Name: "r", Text: text}}); len(problems) != 1 || !strings.HasPrefix(problems[0].Error(), want) {
 			t.Errorf("%q: %v, want %s", text, problems, want)
 		}
 	}

@@ -14,16 +14,17 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A trial is one simulated run with its rules evaluated.
 type trial struct {
-	spec *scenarios.Spec
+	spec *scenario.Spec
 	set  *result.Set
 	run  *scrape.Run
 }
@@ -31,8 +32,7 @@ type trial struct {
 // runTrial simulates a scenario once. It reads the files that the scenario names from testdata.
 func runTrial(tb testing.TB, text, model string, rules *Rules, stock *models.Stock) (x trial) {
 	tb.Helper()
-	spec, problems := scenarios.ParseFiles("trial", []byte(text), []scenarios.Override{{Path: "replications", Value: "1"}},
-		func(name string) ([]byte, error) { return os.ReadFile(filepath.Join("testdata", name)) })
+	spec, problems := parse.Scenario("trial", []byte(text), parse.Options{Overrides: []scenario.Override{{Path: "replications", Value: "1"}}, ReadFile: func(name string) ([]byte, error) { return os.ReadFile(filepath.Join("testdata", name)) }})
 	if rules == nil && len(problems) == 0 {
 		rules, problems = Read(spec.Alerts)
 	}
@@ -196,10 +196,10 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 	t.Parallel()
 	stock, satisfied, tempted := &models.Stock{}, 0, 0
 	for seed := range uint64(effort.Choose(4, 12, 200)) {
-		scenario, faults, text := generateTrial(seed + 1)
+		scenarioText, faults, text := generateTrial(seed + 1)
 		model, rules := []string{"batch", "flow"}[seed%2], read(t, text)
-		x := runTrial(t, scenario+faults, model, rules, stock)
-		with, without := allFirings(t, rules, x.run), allFirings(t, rules, runTrial(t, scenario, model, rules, stock).run)
+		x := runTrial(t, scenarioText+faults, model, rules, stock)
+		with, without := allFirings(t, rules, x.run), allFirings(t, rules, runTrial(t, scenarioText, model, rules, stock).run)
 		isFalse := func(f firing) bool {
 			return slices.ContainsFunc(without, func(g firing) bool { return cmp.Equal(f.labels, g.labels) })
 		}
@@ -208,7 +208,7 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 			asked := x.spec.Objectives[i].Alert
 			candidates := slices.DeleteFunc(slices.Clone(with), func(f firing) bool {
 				return f.labels["alertname"] != asked.Rule || f.at < first.Seconds() ||
-					slices.ContainsFunc(asked.Labels, func(l scenarios.Label) bool { return f.labels[l.Name] != l.Value })
+					slices.ContainsFunc(asked.Labels, func(l scenario.Label) bool { return f.labels[l.Name] != l.Value })
 			})
 			if slices.ContainsFunc(candidates, isFalse) {
 				tempted++
@@ -219,7 +219,7 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 			satisfied++
 			// Scrapes are seconds apart, so a millisecond only allows for rounding.
 			if !slices.ContainsFunc(candidates, func(f firing) bool { return !isFalse(f) && math.Abs(f.at-first.Seconds()-o.Observed) < 1e-3 }) {
-				t.Errorf("%s: %s is satisfied after %v s by a false alarm\n%s%s%s", model, o.Expression, o.Observed, scenario, faults, text)
+				t.Errorf("%s: %s is satisfied after %v s by a false alarm\n%s%s%s", model, o.Expression, o.Observed, scenarioText, faults, text)
 			}
 		}
 	}

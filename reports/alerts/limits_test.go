@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestRejectedRulesAreNamed(t *testing.T) {
@@ -16,7 +16,7 @@ func TestRejectedRulesAreNamed(t *testing.T) {
 		`{record: nested, expr: 'max_over_time(max_over_time(up[7d:1s])[7d:1s])'}`:          "nested: too many samples: the nested subqueries read",
 		`{alert: Idle below 30%, expr: up == 0, annotations: {summary: "{{ $lables.x }}"}}`: `Idle below 30%: annotation "summary": template line 1: undefined variable "$lables"`,
 	} {
-		_, problems := Read([]scenarios.RuleFile{{Name: "r", Text: "groups: [{name: g, rules: [" + rule + "]}]"}})
+		_, problems := Read([]scenario.RuleFile{{Name: "r", Text: "groups: [{name: g, rules: [" + rule + "]}]"}})
 		if len(problems) != 1 || !strings.HasPrefix(problems[0].Message, want) {
 			t.Errorf("%s: got %v, want %s", rule, problems, want)
 		}
@@ -55,7 +55,7 @@ func BenchmarkRules(b *testing.B) {
 			}
 			b.Run(fmt.Sprint(shape.name, "/", n), func(b *testing.B) {
 				for b.Loop() {
-					rules, problems := Read([]scenarios.RuleFile{{Text: text.String()}})
+					rules, problems := Read([]scenario.RuleFile{{Text: text.String()}})
 					if len(problems) > 0 {
 						b.Fatal(problems[0])
 					}

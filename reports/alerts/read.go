@@ -20,7 +20,7 @@ import (
 	"github.com/prometheus/prometheus/promql/parser"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Rules are those of some files. They never change, and several runs may evaluate them at a time.
@@ -51,11 +51,11 @@ type reading struct {
 	rules    Rules
 	file     string
 	groups   int
-	problems []scenarios.Problem
+	problems []scenario.Problem
 }
 
 // Read reads rule files of Prometheus, and PrometheusRules of its operator. It returns all that is wrong with them, and then no Rules.
-func Read(files []scenarios.RuleFile) (*Rules, []scenarios.Problem) {
+func Read(files []scenario.RuleFile) (*Rules, []scenario.Problem) {
 	var r reading
 	for _, f := range files {
 		r.read(f)
@@ -71,10 +71,10 @@ func Read(files []scenarios.RuleFile) (*Rules, []scenarios.Problem) {
 func (r *Rules) Alerting() int { return r.count }
 
 func (r *reading) problem(at *yaml.Node, format string, args ...any) {
-	r.problems = append(r.problems, scenarios.Problem{File: r.file, Line: at.Line, Column: at.Column, Message: fmt.Sprintf(format, args...)})
+	r.problems = append(r.problems, scenario.Problem{File: r.file, Line: at.Line, Column: at.Column, Message: fmt.Sprintf(format, args...)})
 }
 
-func (r *reading) read(f scenarios.RuleFile) {
+func (r *reading) read(f scenario.RuleFile) {
 	r.file = f.Name
 	before := len(r.rules.all) + len(r.problems)
 	for decoder := yaml.NewDecoder(strings.NewReader(f.Text)); ; {

@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/prometheus/util/annotations"
 
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A grid is instants of Prometheus' clock, in its milliseconds: zero + k·step.
@@ -196,7 +196,7 @@ func (s *store) namesMatching(matchers []*labels.Matcher) (names []string) {
 func (s *store) familiesNamed(name string) (found []*scrape.Family) {
 	for i := range s.families {
 		f := &s.families[i]
-		isJMX := f.Job == scenarios.JobKafka || f.Job == scenarios.JobClients
+		isJMX := f.Job == scenario.JobKafka || f.Job == scenario.JobClients
 		if f.Name == name || isJMX && strings.EqualFold(f.Name, name) && s.recorded[name] == nil {
 			return []*scrape.Family{f}
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // These limits are judgements of what an operator wants to hear of. docs/alerts.md lists them.
@@ -53,7 +53,7 @@ func findTroubles(run *scrape.Run) []trouble {
 			}
 		}
 	}
-	switch whole := (scrape.Span{To: scenarios.Forever}); {
+	switch whole := (scrape.Span{To: scenario.Forever}); {
 	case run.Overloaded:
 		all = append(all, trouble{Span: whole, kind: overload, text: "brokers were overloaded"})
 	case run.Dropped && run.DiskFull == 0 && !run.HasMaintenance:
@@ -65,7 +65,7 @@ func findTroubles(run *scrape.Run) []trouble {
 func findDiskTroubles(run *scrape.Run) []trouble {
 	switch {
 	case run.DiskFull > 0:
-		return []trouble{{Span: scrape.Span{From: run.DiskFull, To: scenarios.Forever}, kind: diskFull, text: "a disk filled up and stopped its broker"}}
+		return []trouble{{Span: scrape.Span{From: run.DiskFull, To: scenario.Forever}, kind: diskFull, text: "a disk filled up and stopped its broker"}}
 	case isDiskFilling(run):
 		return []trouble{{kind: diskFilling, text: "a disk was filling up"}}
 	}
@@ -84,7 +84,7 @@ func isDiskFilling(run *scrape.Run) bool {
 		rate := scrape.RecordBytes(run.Spec, p.Topic) * meanRate(run, p)
 		for _, c := range p.Copies {
 			if !math.IsNaN(c.Bytes.At(last)) {
-				kept[c.Node] += run.Spec.Keeps(p.Topic, rate, scenarios.Year, 1)
+				kept[c.Node] += run.Spec.Keeps(p.Topic, rate, scenario.Year, 1)
 			}
 		}
 	}
@@ -116,7 +116,7 @@ func lagLimit(run *scrape.Run, g int) float64 {
 	for i := range run.Spec.Objectives {
 		o := &run.Spec.Objectives[i]
 		metric, selector := result.SplitName(o.Metric)
-		if o.Op != scenarios.OpLess && o.Op != scenarios.OpLessEqual || o.Aggregate == scenarios.AggregateProbability ||
+		if o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual || o.Aggregate == scenario.AggregateProbability ||
 			selector != "" && selector != "{group="+run.Spec.Groups[g].Name+"}" {
 			continue
 		}
@@ -214,7 +214,7 @@ func (f *troubleFinder) addSelector(s *subject, v *parser.VectorSelector) {
 }
 
 // addGroups adds the consumer groups that have series and that a selector does not exclude.
-func (s *subject) addGroups(spec *scenarios.Spec, v *parser.VectorSelector, hasSeries func(g int) bool) {
+func (s *subject) addGroups(spec *scenario.Spec, v *parser.VectorSelector, hasSeries func(g int) bool) {
 	for g := range spec.Groups {
 		excludes := func(m *labels.Matcher) bool {
 			return slices.Contains(scrape.GroupLabels(), m.Name) && !m.Matches(spec.Groups[g].Name)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -102,7 +102,7 @@ type pair struct {
 // A metric is one that is compared, with its labels.
 type metric struct {
 	name    string
-	known   scenarios.Metric
+	known   scenario.Metric
 	columns []string // that rows are made of
 }
 
@@ -110,7 +110,7 @@ type metric struct {
 // before those with.
 func (p *pair) choose(patterns []string) []metric {
 	var out []metric
-	for _, known := range scenarios.Metrics() {
+	for _, known := range scenario.Metrics() {
 		all := p.names(known.Name)
 		for _, name := range all {
 			m := metric{name, known, columns(known)}
@@ -225,9 +225,9 @@ func (p *pair) sees(s *result.Set, m metric) seen {
 }
 
 // columns are the values a replication that rows are made of.
-func columns(known scenarios.Metric) []string {
+func columns(known scenario.Metric) []string {
 	switch {
-	case known.Kind != scenarios.DistributionKind:
+	case known.Kind != scenario.DistributionKind:
 		return []string{"value"}
 	case known.Unit == "s" || known.Unit == "records":
 		return []string{"p50", "p99", "max"}

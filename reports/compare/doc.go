@@ -38,7 +38,7 @@
 //
 // # Worse
 //
-// The catalogue says which way a metric gets better (scenarios.Metric.Better); one
+// The catalogue says which way a metric gets better (scenario.Metric.Better); one
 // without a direction differs, and is never better or worse. How much worse is
 // relative to A; of a ratio of which more is better it is relative to what is
 // missing: from 99.9 % to 99.8 % available twice as much is unavailable.

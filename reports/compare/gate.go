@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // means fills in the geometric mean of every group: of B over A in the rows of
@@ -17,7 +17,7 @@ func (c *Comparison) means() {
 	logs := map[string]float64{}
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Better != scenarios.LessIsBetter.String() || r.SameAs != "" {
+		if r.Better != scenario.LessIsBetter.String() || r.SameAs != "" {
 			continue
 		}
 		if all[r.Group] == nil {
@@ -46,7 +46,7 @@ func (c *Comparison) gate(rows []*row, percent float64) {
 	c.Gate = g
 	enough := false
 	for i, r := range rows {
-		if r.direction == scenarios.NoDirection || r.SameAs != "" {
+		if r.direction == scenario.NoDirection || r.SameAs != "" {
 			continue
 		}
 		enough = enough || r.least*float64(max(c.Tested, 1)) <= c.Alpha

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -133,11 +133,11 @@ func (r *row) verdict(alpha float64) {
 func (r *row) says() Verdict {
 	better := r.leaning
 	switch r.direction {
-	case scenarios.NoDirection:
+	case scenario.NoDirection:
 		return Differs
-	case scenarios.LessIsBetter:
+	case scenario.LessIsBetter:
 		better = -better
-	case scenarios.MoreIsBetter:
+	case scenario.MoreIsBetter:
 	}
 	if float64(r.Difference)*r.leaning < 0 || better == 0 {
 		return Differs
@@ -152,7 +152,7 @@ func (r *row) says() Verdict {
 func (r *row) worsening() float64 {
 	a, b := float64(r.A.Value), float64(r.B.Value)
 	more, base := b-a, a
-	if r.direction == scenarios.MoreIsBetter {
+	if r.direction == scenario.MoreIsBetter {
 		more = a - b
 		if r.Unit == "ratio" {
 			base = 1 - a // what is missing

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -14,7 +14,7 @@ import (
 type row struct {
 	Row
 	base        string
-	direction   scenarios.Direction
+	direction   scenario.Direction
 	a, b        []float64 // a replication each, NaN where there was nothing
 	differences []float64 // b − a in every pair that both observed; nil without pairs
 	tested      bool
@@ -44,7 +44,7 @@ func (p *pair) row(m metric, column string) *row {
 }
 
 // group is under which heading a metric is shown.
-func group(m scenarios.Metric) string {
+func group(m scenario.Metric) string {
 	switch {
 	case strings.HasPrefix(m.Name, "records."):
 		return "records"

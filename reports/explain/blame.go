@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // blame finds why a partition took no writes of a producer between two instants,
 // names the class, and adds the rule and what would have prevented it. What happened is
 // told by cluster; here it is only weighed: what lasted longest counts.
-func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Duration) string {
-	all := producer.Config.Acks == scenarios.AcksAll
+func (t *teller) blame(p int32, producer *scenario.Producer, from, to time.Duration) string {
+	all := producer.Config.Acks == scenario.AcksAll
 	w := t.weigh(p, from, to)
 	t.weighProducerLinks(&w, p, producer, from, to)
 	if !all {
@@ -57,9 +57,9 @@ func (t *teller) blame(p int32, producer *scenarios.Producer, from, to time.Dura
 }
 
 // blameHealthy finds why writes waited although the partition's leader and ISR were running and reachable.
-func (t *teller) blameHealthy(p int32, producer *scenarios.Producer, w *weight, during window) string {
+func (t *teller) blameHealthy(p int32, producer *scenario.Producer, w *weight, during window) string {
 	from, to := during.from, during.to
-	all, copying := producer.Config.Acks == scenarios.AcksAll, t.isCopying(from, to)
+	all, copying := producer.Config.Acks == scenario.AcksAll, t.isCopying(from, to)
 	// An election delays followers by one fetch backoff, so it cannot account for a much longer wait.
 	outlastsElection := to-from > 2*t.config().ReplicaFetchBackoff+producer.Config.MetadataMinAge
 	switch {
@@ -83,7 +83,7 @@ func (t *teller) blameHealthy(p int32, producer *scenarios.Producer, w *weight, 
 // keepCauses marks the first fault of each kind that affects a partition between two times, so that a long explanation
 // still shows it.
 func (t *teller) keepCauses(p int32, from, to time.Duration) {
-	var kinds []scenarios.FaultKind
+	var kinds []scenario.FaultKind
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		kind := t.Spec.Faults[f.Index].Kind
@@ -158,15 +158,15 @@ func (t *teller) slowed(p int32, from, to time.Duration) bool {
 			continue
 		}
 		switch t.Spec.Faults[f.Index].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
-		case scenarios.NetworkDelay, scenarios.NetworkLoss:
+		case scenario.NetworkDelay, scenario.NetworkLoss:
 			if !t.hitsOnlyNamedClients(f) {
 				return true
 			}
-		case scenarios.SlowCPU:
+		case scenario.SlowCPU:
 			if t.concerns(p, f.Node) {
 				return true
 			}
-		case scenarios.SlowDisk:
+		case scenario.SlowDisk:
 			if t.concerns(p, f.Node) || t.Spec.Clusters[0].Brokers[f.Node].Hardware.DiskShared {
 				return true
 			}
@@ -179,9 +179,9 @@ func (t *teller) slowed(p int32, from, to time.Duration) bool {
 func (t *teller) minISR(p int32) int {
 	replicas := len(t.Partitions[p].Replicas)
 	if topic := t.topicOf(p); topic != nil {
-		return scenarios.EffectiveMinISR(topic.Config.MinInsyncReplicas, replicas)
+		return scenario.EffectiveMinISR(topic.Config.MinInsyncReplicas, replicas)
 	}
-	return scenarios.EffectiveMinISR(t.config().OffsetsMinInsyncReplicas, replicas)
+	return scenario.EffectiveMinISR(t.config().OffsetsMinInsyncReplicas, replicas)
 }
 
 // weighBrokers looks at the brokers of a partition while it had one registration.
@@ -230,7 +230,7 @@ func (t *teller) parted(a, b int32, from, to time.Duration) time.Duration {
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		kind := t.Spec.Faults[f.Index].Kind
-		if !f.Begin || kind != scenarios.NetworkPartition && (kind != scenarios.NetworkLoss || t.Spec.Faults[f.Index].Loss < 1) || !f.Parts(a, b) {
+		if !f.Begin || kind != scenario.NetworkPartition && (kind != scenario.NetworkLoss || t.Spec.Faults[f.Index].Loss < 1) || !f.Parts(a, b) {
 			continue
 		}
 		end := t.End
@@ -334,12 +334,12 @@ func (t *teller) blameMinISR(p int32) string {
 }
 
 // cureReplica keeps enough replicas in sync while one is away.
-func (t *teller) cureReplica(topic *scenarios.Topic) {
+func (t *teller) cureReplica(topic *scenario.Topic) {
 	t.cure(fmt.Sprintf("one replica more (replication_factor), with min.insync.replicas as it is (%d)", topic.Config.MinInsyncReplicas), "the inbound traffic once more, on the network and on a disk",
 		t.replicas(topic, topic.ReplicationFactor+1)...)
 }
 
-func (t *teller) blameSilentLeader(producer *scenarios.Producer, w *weight) string {
+func (t *teller) blameSilentLeader(producer *scenario.Producer, w *weight) string {
 	c := &producer.Config
 	t.rule("A paused broker keeps its connections: the client has no error and does not look for another leader. It waits until the broker resumes, or its own request timeout is over.",
 		"clients/.../NetworkClient.java, handleTimedOutRequests; pkg/kgo/config.go of franz-go")
@@ -358,14 +358,14 @@ func (t *teller) blameSilentLeader(producer *scenarios.Producer, w *weight) stri
 }
 
 // cureWaiting lets a client wait no longer than so for an answer.
-func (t *teller) cureWaiting(producer *scenarios.Producer, shorter time.Duration) {
+func (t *teller) cureWaiting(producer *scenario.Producer, shorter time.Duration) {
 	t.cure(fmt.Sprintf("a shorter request timeout of the client than %s (request.timeout.ms; produce_request_timeout of franz-go)", span(producer.Config.RequestTimeout+producer.Config.RequestOverhead)),
 		"a slow answer is taken for a lost one: the batch is sent again, which without idempotence may write it twice",
 		requestTimeout(producer, shorter))
 }
 
 // blameLostMachine is a leader that is gone without closing its connections.
-func (t *teller) blameLostMachine(producer *scenarios.Producer, w *weight) string {
+func (t *teller) blameLostMachine(producer *scenario.Producer, w *weight) string {
 	t.rule("A machine that is lost closes no connection: the client has no error, and waits until its own request timeout is over, though another leader may long be elected.",
 		"clients/.../NetworkClient.java, handleTimedOutRequests")
 	t.ruleFencing()
@@ -374,7 +374,7 @@ func (t *teller) blameLostMachine(producer *scenarios.Producer, w *weight) strin
 	return "lost machine"
 }
 
-func (t *teller) blameDeadLeader(producer *scenarios.Producer) string {
+func (t *teller) blameDeadLeader(producer *scenario.Producer) string {
 	t.ruleFencing()
 	t.refreshRule(producer)
 	t.cureSession()
@@ -382,7 +382,7 @@ func (t *teller) blameDeadLeader(producer *scenarios.Producer) string {
 	return "dead leader"
 }
 
-func (t *teller) blameStoppedLeader(producer *scenarios.Producer) string {
+func (t *teller) blameStoppedLeader(producer *scenario.Producer) string {
 	t.rule("A broker that is asked to stop asks the controller to move its leaders first; clients learn of the new ones by an error and a refresh of their metadata.",
 		"metadata/.../controller/BrokerHeartbeatManager.java, calculateNextBrokerState")
 	t.refreshRule(producer)
@@ -392,8 +392,8 @@ func (t *teller) blameStoppedLeader(producer *scenarios.Producer) string {
 }
 
 // refreshRule is how a client hears of a new leader.
-func (t *teller) refreshRule(producer *scenarios.Producer) {
-	if producer.Client == scenarios.FranzGo {
+func (t *teller) refreshRule(producer *scenario.Producer) {
+	if producer.Client == scenario.FranzGo {
 		t.rule("franz-go asks for new metadata when a produce request fails, but not more often than every metadata_min_age ("+span(producer.Config.MetadataMinAge)+").",
 			"pkg/kgo/metadata.go of franz-go")
 		return
@@ -402,15 +402,15 @@ func (t *teller) refreshRule(producer *scenarios.Producer) {
 		"clients/.../producer/internals/Sender.java")
 }
 
-func (t *teller) cureRefresh(producer *scenarios.Producer) {
-	if producer.Client == scenarios.FranzGo && producer.Config.MetadataMinAge > 250*time.Millisecond {
+func (t *teller) cureRefresh(producer *scenario.Producer) {
+	if producer.Client == scenario.FranzGo && producer.Config.MetadataMinAge > 250*time.Millisecond {
 		t.cure(fmt.Sprintf("a shorter client_options.metadata_min_age than %s", span(producer.Config.MetadataMinAge)),
 			"more metadata requests while something is broken; each is small",
 			producerOption(producer, "metadata_min_age", 250*time.Millisecond))
 	}
 }
 
-func (t *teller) blameFollower(producer *scenarios.Producer, w *weight) string {
+func (t *teller) blameFollower(producer *scenario.Producer, w *weight) string {
 	t.ruleAllISR()
 	if w.apart > w.silent {
 		t.cureLagTime()
@@ -422,7 +422,7 @@ func (t *teller) blameFollower(producer *scenarios.Producer, w *weight) string {
 	return "silent follower"
 }
 
-func (t *teller) blameNetwork(producer *scenarios.Producer, w *weight) string {
+func (t *teller) blameNetwork(producer *scenario.Producer, w *weight) string {
 	if w.producerCut {
 		t.told.Why = "producer " + producer.Name + " was cut off from the partition's leader"
 	}
@@ -433,9 +433,9 @@ func (t *teller) blameNetwork(producer *scenarios.Producer, w *weight) string {
 		t.cure(fmt.Sprintf("a shorter request timeout of the client than %s, which is longer than the network was cut", span(waits)),
 			"a slow answer is taken for a lost one, and the batch is sent again", requestTimeout(producer, shorter))
 	}
-	if t.told.Metric != Stall && producer.Keys.Count == 0 && producer.Partitioner != scenarios.AvoidUnavailable {
+	if t.told.Metric != Stall && producer.Keys.Count == 0 && producer.Partitioner != scenario.AvoidUnavailable {
 		t.cure("partitioner avoid_unavailable: records without a key go to partitions that answer", "an uneven spread, and no order across partitions",
-			scenarios.Override{Path: "producers." + producer.Name + ".partitioner", Value: "avoid_unavailable"})
+			scenario.Override{Path: "producers." + producer.Name + ".partitioner", Value: "avoid_unavailable"})
 	}
 	return "network"
 }
@@ -451,7 +451,7 @@ func (t *teller) blameMove(all bool) {
 	t.rule("An election costs each client an error and a refresh of its metadata.", "clients/.../producer/internals/Sender.java")
 }
 
-func (t *teller) blameSlow(producer *scenarios.Producer) string {
+func (t *teller) blameSlow(producer *scenario.Producer) string {
 	t.rule("Nothing was dead: a slow disk or network made each request late, and a connection's requests are processed one at a time.",
 		"core/.../network/SocketServer.scala (a channel is muted while its request is processed)")
 	t.cureBatches(producer)
@@ -461,7 +461,7 @@ func (t *teller) blameSlow(producer *scenarios.Producer) string {
 // classLoad is a wait of writes while nothing is broken.
 const classLoad = "load"
 
-func (t *teller) blameLoad(producer *scenarios.Producer, waited time.Duration) string {
+func (t *teller) blameLoad(producer *scenario.Producer, waited time.Duration) string {
 	t.rule("No process, disk or link was broken: the partition got no batch, or its batches waited in the client, behind others or for its back-off.",
 		"clients/.../producer/internals/RecordAccumulator.java")
 	if linger := producer.Config.Linger; linger > waited/2 {
@@ -475,7 +475,7 @@ func (t *teller) blameLoad(producer *scenarios.Producer, waited time.Duration) s
 
 // cureBatches is more records in a request. It carries more in all, and no single one
 // sooner.
-func (t *teller) cureBatches(producer *scenarios.Producer) {
+func (t *teller) cureBatches(producer *scenario.Producer) {
 	if t.told.Metric == Stall {
 		return
 	}

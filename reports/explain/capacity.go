@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Classes of lag in which a group cannot process its records as fast as they arrive.
@@ -24,14 +24,14 @@ const (
 
 // A demand is the traffic that a group has to process.
 type demand struct {
-	spec       *scenarios.Spec
-	group      *scenarios.Group
+	spec       *scenario.Spec
+	group      *scenario.Group
 	partitions int
 	feeds      []guarantee.Feed
 	earliest   time.Duration // an overload that ended before it cannot account for the lag
 }
 
-func demandOf(spec *scenarios.Spec, g *scenarios.Group) *demand {
+func demandOf(spec *scenario.Spec, g *scenario.Group) *demand {
 	d := &demand{spec: spec, group: g, partitions: tasksOf(spec, g)}
 	for _, topic := range g.Topics {
 		d.feeds = append(d.feeds, guarantee.Feeds(spec, topic)...)
@@ -83,7 +83,7 @@ func (d *demand) rate(from, to time.Duration) (sum float64) {
 type hotSpot struct {
 	topic, number int
 	shares        []float64 // of each feed that goes to it
-	producer      *scenarios.Producer
+	producer      *scenario.Producer
 	records       float64
 	ofTopic       float64 // its share of the topic's records
 }
@@ -214,7 +214,7 @@ func handle(consumers int) string {
 }
 
 // recordsEach is how many records one consumer of a group can process per second.
-func recordsEach(g *scenarios.Group) float64 {
+func recordsEach(g *scenario.Group) float64 {
 	if g.Processing.Takes() == 0 {
 		return math.Inf(1)
 	}

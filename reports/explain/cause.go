@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Cause tells of the first record that metric counts, or of the longest stall, in the form that a
@@ -108,11 +108,11 @@ func happenedTo(s *eventlog.Story, node int32) string {
 			continue
 		}
 		switch s.Spec.Faults[f.Index].Kind { //nolint:exhaustive // the others are seen by what becomes of a process
-		case scenarios.NetworkPartition:
+		case scenario.NetworkPartition:
 			if cutOff(s, f, node) {
 				all = append(all, "cut off at "+span(f.At))
 			}
-		case scenarios.SlowDisk:
+		case scenario.SlowDisk:
 			if f.Node == node {
 				all = append(all, "slow disk from "+span(f.At))
 			}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // dropOf is a record's drop.
@@ -89,8 +89,8 @@ func (t *teller) waitingBefore(id int32, at time.Duration, effect string) string
 }
 
 // ruleBuffer is what a full buffer means.
-func (t *teller) ruleBuffer(producer *scenarios.Producer) {
-	if producer.Client == scenarios.FranzGo {
+func (t *teller) ruleBuffer(producer *scenario.Producer) {
+	if producer.Client == scenario.FranzGo {
 		t.rule("franz-go buffers max_buffered_records ("+limit(producer.Config.BufferRecords)+"); what finds no room waits, or fails where the application does not wait.",
 			"pkg/kgo/config.go, pkg/kgo/producer.go of franz-go")
 		return
@@ -100,14 +100,14 @@ func (t *teller) ruleBuffer(producer *scenarios.Producer) {
 }
 
 func limit(n int64) string {
-	if n == scenarios.Unbounded {
+	if n == scenario.Unbounded {
 		return "no limit"
 	}
 	return count(n)
 }
 
 func bytes(n int64) string {
-	if n == scenarios.Unbounded {
+	if n == scenario.Unbounded {
 		return "no limit"
 	}
 	return result.Quantity(float64(n), "bytes")
@@ -120,13 +120,13 @@ func (t *teller) cureBuffer(drop *eventlog.Drop) {
 	if n := int64(t.dropped(drop.Producer)); drop.Why == eventlog.BufferFull {
 		size := n * int64(producer.RecordSize.Mean)
 		name, set := "buffer.memory", producerSetting(producer, "buffer.memory", producer.Config.BufferMemory+2*size)
-		if producer.Client == scenarios.FranzGo {
+		if producer.Client == scenario.FranzGo {
 			name, set = "max_buffered_records", producerOption(producer, "max_buffered_records", producer.Config.BufferRecords+2*n)
 		}
 		t.cure(fmt.Sprintf("a larger %s: this instance dropped %s, about %s", name, many(n, "record"), result.Quantity(float64(size), "bytes")),
 			"that much memory in each instance; and all of it is lost if the process dies", set)
 	}
-	if found && producer.Config.MaxBlock != scenarios.Forever {
+	if found && producer.Config.MaxBlock != scenario.Forever {
 		t.cure(fmt.Sprintf("a longer max.block.ms than %s: the oldest record had waited for %s", patience(producer.Config.MaxBlock), span(at-t.Records[oldest].At)),
 			"the application stalls for as long", producerSetting(producer, "max.block.ms", (at-t.Records[oldest].At)*2))
 	}
@@ -165,13 +165,13 @@ func (t *teller) lostExpired(id int32) {
 	t.cluster(p, r.At-t.lookBack(p, r.At), end.At, -1)
 	c := &producer.Config
 	setting := "delivery.timeout.ms"
-	if producer.Client == scenarios.FranzGo {
+	if producer.Client == scenario.FranzGo {
 		setting = "record_delivery_timeout"
 	}
 	switch end.Why { //nolint:exhaustive // the ends that are failures of a batch
 	case eventlog.Expired:
 		t.step(end.At, "given up, %s after it was generated: %s is %s", span(end.At-r.At), setting, patience(c.DeliveryTimeout))
-		if producer.Client == scenarios.FranzGo {
+		if producer.Client == scenario.FranzGo {
 			t.rule("franz-go gives a record up when "+setting+" has passed since it was produced and no request with it is under way: it looks when a request ends, and when it is about to send.",
 				"pkg/kgo/sink.go of franz-go")
 		} else {
@@ -298,7 +298,7 @@ func (t *teller) lostWithClient(id int32) {
 }
 
 // cureUnsent is what keeps the records of a producer that dies.
-func (t *teller) cureUnsent(producer *scenarios.Producer) {
+func (t *teller) cureUnsent(producer *scenario.Producer) {
 	t.rule("A client keeps a record in its memory until it is acknowledged; what send() has returned for is not delivered yet. With the process its buffer is gone.",
 		"clients/.../producer/internals/RecordAccumulator.java; KafkaProducer.send")
 	t.advise("an application that keeps a record (an outbox, a log, the request of its own caller) until it is acknowledged",

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // classConsumerNetwork is lag caused by a network fault that is aimed at particular consumers.
@@ -59,7 +59,7 @@ func (t *teller) isClientOf(node, p int32) bool {
 func (t *teller) degrading(a, b int32, from, to time.Duration) *eventlog.Fault {
 	for i := range t.Faults {
 		f := &t.Faults[i]
-		if f.Begin && f.At <= to && f.Parts(a, b) && t.Spec.Faults[f.Index].Kind != scenarios.NetworkPartition && !t.healed(i, from) {
+		if f.Begin && f.At <= to && f.Parts(a, b) && t.Spec.Faults[f.Index].Kind != scenario.NetworkPartition && !t.healed(i, from) {
 			return f
 		}
 	}
@@ -68,7 +68,7 @@ func (t *teller) degrading(a, b int32, from, to time.Duration) *eventlog.Fault {
 
 // weighProducerLinks adds to w the faults between a producer's own instances and the leader of a
 // partition.
-func (t *teller) weighProducerLinks(w *weight, p int32, producer *scenarios.Producer, from, to time.Duration) {
+func (t *teller) weighProducerLinks(w *weight, p int32, producer *scenario.Producer, from, to time.Duration) {
 	leader := t.StateAt(p, from).Leader
 	for i := range t.Producers {
 		node := t.ProducerNode(int32(i))

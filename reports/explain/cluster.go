@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A window is the time between two instants, the first one left out.
@@ -149,7 +149,7 @@ func (t *teller) ledBefore(i int) bool {
 }
 
 // config is what the brokers are set to.
-func (t *teller) config() *scenarios.BrokerConfig { return &t.Spec.Clusters[0].Config }
+func (t *teller) config() *scenario.BrokerConfig { return &t.Spec.Clusters[0].Config }
 
 // concerns says whether a node is a broker of the partition, or a dedicated controller.
 func (t *teller) concerns(p, node int32) bool {
@@ -268,13 +268,13 @@ func (t *teller) faultName(index int32) string {
 func (t *teller) tellsFault(p int32, f *eventlog.Fault) bool {
 	spec := &t.Spec.Faults[f.Index]
 	switch kind := spec.Kind.Traits(); kind.Hits {
-	case scenarios.Links:
+	case scenario.Links:
 		return t.partsSome(p, f.Index)
-	case scenarios.Topics:
+	case scenario.Topics:
 		return int32(spec.Topic) == t.Partitions[p].Topic
-	case scenarios.Brokers:
-		return spec.Kind == scenarios.RollingRestart || !kind.Stops && t.concerns(p, f.Node)
-	case scenarios.Controllers, scenarios.Clients, scenarios.Loads, scenarios.Services:
+	case scenario.Brokers:
+		return spec.Kind == scenario.RollingRestart || !kind.Stops && t.concerns(p, f.Node)
+	case scenario.Controllers, scenario.Clients, scenario.Loads, scenario.Services:
 	}
 	return false
 }
@@ -314,7 +314,7 @@ func (t *teller) healed(i int, at time.Duration) bool {
 			return true
 		}
 	}
-	return kind == scenarios.ConfigChange // it is part of how things are
+	return kind == scenario.ConfigChange // it is part of how things are
 }
 
 // faultWords says that a fault begins or ends.
@@ -325,15 +325,15 @@ func (t *teller) faultWords(f *eventlog.Fault) string {
 		return name + ": ends"
 	}
 	switch spec.Kind { //nolint:exhaustive // those that tellsFault names
-	case scenarios.NetworkPartition:
+	case scenario.NetworkPartition:
 		return name + ": the network is cut between " + t.sides(spec)
-	case scenarios.NetworkDelay:
+	case scenario.NetworkDelay:
 		return fmt.Sprintf("%s: messages between %s take %s more", name, t.sides(spec), span(spec.Delay))
-	case scenarios.NetworkLoss:
+	case scenario.NetworkLoss:
 		return fmt.Sprintf("%s: %g %% of the packets between %s are lost", name, 100*spec.Loss, t.sides(spec))
-	case scenarios.SlowDisk:
+	case scenario.SlowDisk:
 		return fmt.Sprintf("%s: the disk of %s takes %g times as long", name, t.NodeName(f.Node), spec.Factor)
-	case scenarios.ConfigChange:
+	case scenario.ConfigChange:
 		changes := make([]string, 0, len(spec.Change))
 		for _, c := range spec.Change {
 			changes = append(changes, c.Name+"="+c.Value)
@@ -345,7 +345,7 @@ func (t *teller) faultWords(f *eventlog.Fault) string {
 }
 
 // sides are the two sides of a fault of the network, as the scenario names them.
-func (t *teller) sides(f *scenarios.Fault) string {
+func (t *teller) sides(f *scenario.Fault) string {
 	if len(f.Between[0]) == 0 {
 		return t.targetWords(&f.Target) + " and everybody else"
 	}
@@ -361,29 +361,29 @@ func (t *teller) sides(f *scenarios.Fault) string {
 }
 
 // targetWords is a target as the scenario writes it.
-func (t *teller) targetWords(x *scenarios.Target) string {
+func (t *teller) targetWords(x *scenario.Target) string {
 	switch x.Kind {
-	case scenarios.TargetBroker:
+	case scenario.TargetBroker:
 		return fmt.Sprintf("broker %d", x.Node)
-	case scenarios.TargetController:
+	case scenario.TargetController:
 		return fmt.Sprintf("controller %d", x.Node)
-	case scenarios.TargetLeaderOf:
+	case scenario.TargetLeaderOf:
 		return fmt.Sprintf("leader of %s-%d", t.Spec.Topics[x.Topic].Name, x.Partition)
-	case scenarios.TargetFollowerOf:
+	case scenario.TargetFollowerOf:
 		return fmt.Sprintf("follower of %s-%d", t.Spec.Topics[x.Topic].Name, x.Partition)
-	case scenarios.TargetActiveController:
+	case scenario.TargetActiveController:
 		return "active controller"
-	case scenarios.TargetRack:
+	case scenario.TargetRack:
 		return "rack " + x.Rack
-	case scenarios.TargetRandomBroker:
+	case scenario.TargetRandomBroker:
 		return "a random broker"
-	case scenarios.TargetEach, scenarios.TargetCluster:
+	case scenario.TargetEach, scenario.TargetCluster:
 		return "each broker"
-	case scenarios.TargetClients:
+	case scenario.TargetClients:
 		return "clients"
-	case scenarios.TargetMember, scenarios.TargetProducer, scenarios.TargetService, scenarios.TargetNode:
+	case scenario.TargetMember, scenario.TargetProducer, scenario.TargetService, scenario.TargetNode:
 		return t.Spec.TargetWords(x)
-	case scenarios.NoTarget:
+	case scenario.NoTarget:
 	}
 	return "it"
 }

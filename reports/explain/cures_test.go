@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestEveryCureHelps takes each cure that the scenarios of testdata and testdata/cures
@@ -83,7 +84,7 @@ func trials(t *testing.T, file string) []trial {
 func told(t *testing.T, x *trial) (telling explain.Telling, tries int) {
 	t.Helper()
 	few := effort.Choose(2, 4, 4)
-	spec := parse(t, x.scenario)
+	spec := mustParse(t, x.scenario)
 	for n := range within {
 		followed, _, err := models.Follow(t.Context(), spec, models.Options{}, n)
 		if err != nil {
@@ -98,9 +99,9 @@ func told(t *testing.T, x *trial) (telling explain.Telling, tries int) {
 }
 
 // counted is the sum of a metric over all replications of a scenario that is changed.
-func counted(t *testing.T, x *trial, tries int, change []scenarios.Override) float64 {
+func counted(t *testing.T, x *trial, tries int, change []scenario.Override) float64 {
 	t.Helper()
-	change = append([]scenarios.Override{{Path: "replications", Value: strconv.Itoa(tries)}}, change...)
+	change = append([]scenario.Override{{Path: "replications", Value: strconv.Itoa(tries)}}, change...)
 	spec, problems := scenarios.Parse("cure.yaml", []byte(x.scenario), change)
 	if len(problems) > 0 {
 		t.Errorf("a cure that no scenario takes: %v", problems)

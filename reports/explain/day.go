@@ -4,11 +4,11 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // unansweredInDay looks at when most requests had no answer, and at what was broken then.
-func unansweredInDay(set *result.Set, spec *scenarios.Spec) (title, why string) {
+func unansweredInDay(set *result.Set, spec *scenario.Spec) (title, why string) {
 	made, _ := set.SeriesNamed("requests.total")
 	answered, found := set.SeriesNamed("requests.answered")
 	if !found {
@@ -36,8 +36,8 @@ func unansweredInDay(set *result.Set, spec *scenarios.Spec) (title, why string) 
 }
 
 // WorstGroup is the group that lagged most in a run, from 0; nil where none did.
-func WorstGroup(set *result.Set, spec *scenarios.Spec, run int) *scenarios.Group {
-	var worst *scenarios.Group
+func WorstGroup(set *result.Set, spec *scenario.Spec, run int) *scenario.Group {
+	var worst *scenario.Group
 	most := 0.0
 	for i := range spec.Groups {
 		g := &spec.Groups[i]

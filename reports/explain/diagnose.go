@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Replay simulates one run again and returns its events. In the flow model these are the events of the
@@ -21,7 +21,7 @@ type Replay func() (*eventlog.Story, error)
 // not show the cause. With a nil replay, a cause that only the events show is reported as not determined.
 //
 // The explanation is nil if the events contain nothing worth explaining, such as a lag of barely a second.
-func Diagnose(set *result.Set, spec *scenarios.Spec, metric string, run int, replay Replay) (*Telling, error) {
+func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, replay Replay) (*Telling, error) {
 	e := &evidence{set: set, spec: spec, run: run, replay: replay}
 	told := e.diagnose(metric)
 	if e.err != nil || told == nil {
@@ -43,7 +43,7 @@ func IsQuickToReplay(set *result.Set) bool { return worst(set, "records.generate
 // evidence is what is known about one run: its scenario, its metrics and time series, and its events on demand.
 type evidence struct {
 	set    *result.Set
-	spec   *scenarios.Spec
+	spec   *scenario.Spec
 	run    int
 	replay Replay
 
@@ -155,7 +155,7 @@ func (e *evidence) atRisk() *Telling {
 		Title: "Acknowledged records could have been lost.", Class: "at risk",
 		Why: "the faults can take away every replica that has a record, or let an out-of-sync replica lead",
 	}
-	if p := e.worstProducer(AtRisk); p == nil || p.Config.Acks != scenarios.AcksAll {
+	if p := e.worstProducer(AtRisk); p == nil || p.Config.Acks != scenario.AcksAll {
 		told.Why = "a producer that does not wait for replicas has records on one broker alone"
 	}
 	return told
@@ -213,11 +213,11 @@ func (e *evidence) value(metric string) float64 {
 func (e *evidence) duration(metric string) time.Duration { return fromSeconds(e.value(metric)) }
 
 func fromSeconds(s float64) time.Duration {
-	return time.Duration(min(s, 100*scenarios.Year.Seconds()) * float64(time.Second))
+	return time.Duration(min(s, 100*scenario.Year.Seconds()) * float64(time.Second))
 }
 
 // ofTopic is the name of a metric for one topic. The label includes the cluster if topic names repeat.
-func (e *evidence) ofTopic(metric string, topic *scenarios.Topic) string {
+func (e *evidence) ofTopic(metric string, topic *scenario.Topic) string {
 	if len(e.spec.Clusters) > 1 {
 		name := metric + "{cluster=" + e.spec.Clusters[topic.Cluster].Name + ",topic=" + topic.Name + "}"
 		if _, found := e.set.Metric(name); found {
@@ -228,16 +228,16 @@ func (e *evidence) ofTopic(metric string, topic *scenarios.Topic) string {
 }
 
 // worstTopic, worstProducer and worstGroup return the one with the most of a metric in the run, or nil.
-func (e *evidence) worstTopic(metric string) *scenarios.Topic {
-	return largest(e.spec.Topics, func(t *scenarios.Topic) float64 { return e.value(e.ofTopic(metric, t)) })
+func (e *evidence) worstTopic(metric string) *scenario.Topic {
+	return largest(e.spec.Topics, func(t *scenario.Topic) float64 { return e.value(e.ofTopic(metric, t)) })
 }
 
-func (e *evidence) worstProducer(metric string) *scenarios.Producer {
-	return largest(e.spec.Producers, func(p *scenarios.Producer) float64 { return e.value(metric + "{producer=" + p.Name + "}") })
+func (e *evidence) worstProducer(metric string) *scenario.Producer {
+	return largest(e.spec.Producers, func(p *scenario.Producer) float64 { return e.value(metric + "{producer=" + p.Name + "}") })
 }
 
-func (e *evidence) worstGroup(metric string) *scenarios.Group {
-	return largest(e.spec.Groups, func(g *scenarios.Group) float64 { return e.value(metric + "{group=" + g.Name + "}") })
+func (e *evidence) worstGroup(metric string) *scenario.Group {
+	return largest(e.spec.Groups, func(g *scenario.Group) float64 { return e.value(metric + "{group=" + g.Name + "}") })
 }
 
 // largest returns the first element with the largest size, or nil if no size is positive.

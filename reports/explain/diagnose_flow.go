@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // diagnoseFlow explains a metric of the flow model. Only broker incidents have events, and they are simulated on a
@@ -67,7 +67,7 @@ func (e *evidence) estimated(metric string) *Telling {
 		told = e.ofClass(metric, "never arrived")
 	case e.value("elections.unclean") > 0:
 		told = e.ofClass(metric, "unclean election")
-	case p != nil && p.Config.Acks == scenarios.AcksLeader:
+	case p != nil && p.Config.Acks == scenario.AcksLeader:
 		told = e.ofClass(metric, "crash tail")
 		told.Why = "with acks=1, the leader was replaced before its followers had the records"
 	default:
@@ -115,24 +115,24 @@ func (e *evidence) longestStall(metric string) *Telling {
 }
 
 // brokerFaults are the scenario's faults of brokers, in the order of time.
-func (e *evidence) brokerFaults() (faults []*scenarios.Fault) {
+func (e *evidence) brokerFaults() (faults []*scenario.Fault) {
 	for i := range e.spec.Faults {
 		if f := &e.spec.Faults[i]; hitsBrokers(f) {
 			faults = append(faults, f)
 		}
 	}
-	slices.SortStableFunc(faults, func(a, b *scenarios.Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(faults, func(a, b *scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	return faults
 }
 
-func hitsBrokers(f *scenarios.Fault) bool {
-	return f.Kind.Traits().Hits == scenarios.Brokers && f.Target.Kind != scenarios.TargetMember && f.Target.Kind != scenarios.TargetClients
+func hitsBrokers(f *scenario.Fault) bool {
+	return f.Kind.Traits().Hits == scenario.Brokers && f.Target.Kind != scenario.TargetMember && f.Target.Kind != scenario.TargetClients
 }
 
 // faultBeforeShortfall is the last fault before acknowledgements were furthest below the offered rate, or nil.
-func (e *evidence) faultBeforeShortfall(faults []*scenarios.Fault) (last *scenarios.Fault) {
+func (e *evidence) faultBeforeShortfall(faults []*scenario.Fault) (last *scenario.Fault) {
 	shortfall := e.shortfall()
-	if len(shortfall) == 0 || slices.ContainsFunc(faults, func(f *scenarios.Fault) bool { return f.Process != nil }) {
+	if len(shortfall) == 0 || slices.ContainsFunc(faults, func(f *scenario.Fault) bool { return f.Process != nil }) {
 		return nil
 	}
 	if len(faults) == 1 {
@@ -167,12 +167,12 @@ func (e *evidence) shortfall() []float64 {
 }
 
 // faultWords describes a fault, as in "broker 1 was killed".
-func faultWords(spec *scenarios.Spec, f *scenarios.Fault) string {
+func faultWords(spec *scenario.Spec, f *scenario.Fault) string {
 	return (&result.Fault{Words: spec.FaultWords(f)}).InWords()
 }
 
 // faultAt describes a fault and its time.
-func faultAt(spec *scenarios.Spec, f *scenarios.Fault) string {
+func faultAt(spec *scenario.Spec, f *scenario.Fault) string {
 	return faultWords(spec, f) + " at " + span(f.At)
 }
 
@@ -236,7 +236,7 @@ func (e *evidence) behindReplication(metric string) *Telling {
 }
 
 // movesData reports whether a fault makes brokers copy whole replicas.
-func movesData(f *scenarios.Fault) bool { return f.Move != nil || f.Kind == scenarios.DiskLoss }
+func movesData(f *scenario.Fault) bool { return f.Move != nil || f.Kind == scenario.DiskLoss }
 
 // skipped explains records that a group never processed.
 func (e *evidence) skipped() *Telling {
@@ -244,7 +244,7 @@ func (e *evidence) skipped() *Telling {
 	for i := range e.spec.Groups {
 		g := &e.spec.Groups[i]
 		reads := topic == nil || slices.ContainsFunc(g.Topics, func(t int) bool { return &e.spec.Topics[t] == topic })
-		if reads && g.Commit == scenarios.CommitBeforeProcessing && e.value("rebalances{group="+g.Name+"}") > 0 {
+		if reads && g.Commit == scenario.CommitBeforeProcessing && e.value("rebalances{group="+g.Name+"}") > 0 {
 			return e.ofClass(metric, "committed before it was processed")
 		}
 	}
@@ -274,7 +274,7 @@ func (e *evidence) reprocessed() *Telling {
 		"The new owner of a partition resumes at the group's committed offset, so it processes again everything since that commit.",
 		"clients/.../consumer/internals/ConsumerCoordinator.java",
 	}}
-	if g.Protocol == scenarios.Cooperative && !slices.ContainsFunc(e.spec.Faults, func(f scenarios.Fault) bool { return e.killsConsumer(&f, g) }) {
+	if g.Protocol == scenario.Cooperative && !slices.ContainsFunc(e.spec.Faults, func(f scenario.Fault) bool { return e.killsConsumer(&f, g) }) {
 		told.Why += "; " + cooperativeGap
 		told.Rules, told.Cures = append(told.Rules, cooperativeRule()), eagerRebalancing(sceneOf(e.spec, g))
 	}
@@ -282,14 +282,14 @@ func (e *evidence) reprocessed() *Telling {
 }
 
 // rebalanceTriggers lists what made a group rebalance, as clauses.
-func (e *evidence) rebalanceTriggers(g *scenarios.Group) (triggers []string) {
+func (e *evidence) rebalanceTriggers(g *scenario.Group) (triggers []string) {
 	if slices.ContainsFunc(e.set.Decisions, func(d result.Decision) bool { return d.Group == g.Name && d.From != d.To }) {
 		triggers = append(triggers, "the autoscaler resized the group")
 	}
 	for i := range e.spec.Faults {
 		f := &e.spec.Faults[i]
-		slowPoll := f.Kind == scenarios.SlowDownstream && exceedsPollInterval(g, f.Factor)
-		if f.Process == nil && e.hitsGroup(f, g) && (f.Kind != scenarios.SlowDownstream || slowPoll) {
+		slowPoll := f.Kind == scenario.SlowDownstream && exceedsPollInterval(g, f.Factor)
+		if f.Process == nil && e.hitsGroup(f, g) && (f.Kind != scenario.SlowDownstream || slowPoll) {
 			triggers = append(triggers, faultAt(e.spec, f))
 			break
 		}
@@ -302,20 +302,20 @@ func (e *evidence) rebalanceTriggers(g *scenarios.Group) (triggers []string) {
 
 // exceedsPollInterval reports whether a Java consumer leaves its group if it gets a full poll while its processing
 // is slower by a factor.
-func exceedsPollInterval(g *scenarios.Group, factor float64) bool {
+func exceedsPollInterval(g *scenario.Group, factor float64) bool {
 	c := &g.Config
-	return g.Client == scenarios.Java && c.MaxPollInterval > 0 && factor*float64(c.MaxPollRecords)/recordsEach(g) > c.MaxPollInterval.Seconds()
+	return g.Client == scenario.Java && c.MaxPollInterval > 0 && factor*float64(c.MaxPollRecords)/recordsEach(g) > c.MaxPollInterval.Seconds()
 }
 
 // hitsGroup reports whether a fault is aimed at consumers of a group.
-func (e *evidence) hitsGroup(f *scenarios.Fault, g *scenarios.Group) bool {
-	if f.Target.Kind == scenarios.TargetMember || f.Kind == scenarios.NodeLoss {
+func (e *evidence) hitsGroup(f *scenario.Fault, g *scenario.Group) bool {
+	if f.Target.Kind == scenario.TargetMember || f.Kind == scenario.NodeLoss {
 		return e.spec.Groups[f.Target.Group].Name == g.Name
 	}
-	return f.Target.HasClientsOf(g.Cluster) && f.Kind != scenarios.ProducerCrash
+	return f.Target.HasClientsOf(g.Cluster) && f.Kind != scenario.ProducerCrash
 }
 
 // killsConsumer reports whether a fault removes a consumer from a group without a final commit.
-func (e *evidence) killsConsumer(f *scenarios.Fault, g *scenarios.Group) bool {
-	return e.hitsGroup(f, g) && (f.Kind == scenarios.ConsumerCrash || f.Kind == scenarios.ConsumerPause || f.Kind == scenarios.NodeLoss)
+func (e *evidence) killsConsumer(f *scenario.Fault, g *scenario.Group) bool {
+	return e.hitsGroup(f, g) && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.ConsumerPause || f.Kind == scenario.NodeLoss)
 }

@@ -9,14 +9,16 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // diagnose explains a metric of a result's first run, which it replays if necessary.
-func diagnose(t *testing.T, set *result.Set, spec *scenarios.Spec, metric string) *explain.Telling {
+func diagnose(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Telling {
 	t.Helper()
 	told, err := explain.Diagnose(set, spec, metric, 0, func() (*eventlog.Story, error) {
 		events, _, err := models.Follow(t.Context(), spec, models.Options{Plane: set.Plane}, 0)
@@ -32,7 +34,7 @@ func diagnose(t *testing.T, set *result.Set, spec *scenarios.Spec, metric string
 }
 
 // withoutReplay explains a metric of a result's first run from the result alone.
-func withoutReplay(t *testing.T, set *result.Set, spec *scenarios.Spec, metric string) *explain.Telling {
+func withoutReplay(t *testing.T, set *result.Set, spec *scenario.Spec, metric string) *explain.Telling {
 	t.Helper()
 	told, err := explain.Diagnose(set, spec, metric, 0, nil)
 	if err != nil || told == nil {
@@ -42,15 +44,15 @@ func withoutReplay(t *testing.T, set *result.Set, spec *scenarios.Spec, metric s
 }
 
 // runCase simulates one run of a scenario in testdata/causes.
-func runCase(t *testing.T, name, plane string, sets ...string) (*scenarios.Spec, *result.Set) {
+func runCase(t *testing.T, name, plane string, sets ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
 	text, err := os.ReadFile("testdata/causes/" + name + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var changes []scenarios.Override
+	var changes []scenario.Override
 	for _, s := range append([]string{"runs=1"}, sets...) {
-		change, err := scenarios.ParseOverride(s)
+		change, err := parse.ParseOverride(s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -202,7 +204,7 @@ func TestFullDiskIsNamedAndFixed(t *testing.T) {
 // A lag that nothing in the scenario accounts for is not blamed on the group's capacity or its autoscaler.
 func TestUnknownCauseIsReportedAsUnknown(t *testing.T) {
 	t.Parallel()
-	spec := parse(t, `scenario: idle
+	spec := mustParse(t, `scenario: idle
 duration: 1 h
 cluster: {brokers: 3}
 topics: [{name: t, partitions: 12, replication_factor: 3}]

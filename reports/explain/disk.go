@@ -10,19 +10,19 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // classFullDisk is an outage that began with a broker stopping because its disk was full.
 const classFullDisk = "full disk"
 
-func diskFullWords(spec *scenarios.Spec, at time.Duration) string {
+func diskFullWords(spec *scenario.Spec, at time.Duration) string {
 	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.Clock(at, spec.Duration))
 }
 
 // blameFullDisk sets the cause, the rule and the fixes for a disk of a cluster that was full at a time.
-func (t *Telling) blameFullDisk(spec *scenarios.Spec, cluster int, at time.Duration) {
+func (t *Telling) blameFullDisk(spec *scenario.Spec, cluster int, at time.Duration) {
 	t.Class, t.Why = classFullDisk, diskFullWords(spec, at)+": retention keeps more data than the disk holds"
 	t.Rules = []Rule{{
 		"Retention limits the age and size of each partition, and ignores free space. When an append fails, the log directory goes offline, and a broker without another directory halts.",
@@ -74,7 +74,7 @@ func (e *evidence) fullDisk(metric string) *Telling {
 	if !full {
 		return nil
 	}
-	if slices.ContainsFunc(e.brokerFaults(), func(f *scenarios.Fault) bool { return f.At < at }) || e.value("throttled.time") > 0 {
+	if slices.ContainsFunc(e.brokerFaults(), func(f *scenario.Fault) bool { return f.At < at }) || e.value("throttled.time") > 0 {
 		before, after := 0.0, 0.0
 		for k, missing := range e.shortfall() {
 			if e.set.Grid.At(k) < at {
@@ -101,14 +101,14 @@ func (e *evidence) fullDisk(metric string) *Telling {
 
 // diskUsage estimates how much each topic of a cluster stores on one broker.
 type diskUsage struct {
-	spec    *scenarios.Spec
-	cluster *scenarios.Cluster
+	spec    *scenario.Spec
+	cluster *scenario.Cluster
 	size    float64 // of the smallest disk, in bytes
 	topics  []topicUsage
 }
 
 type topicUsage struct {
-	*scenarios.Topic
+	*scenario.Topic
 	replicas float64 // on the broker with the most
 	rate     float64 // bytes/s into one partition
 	kept     float64 // bytes of all those replicas once retention deletes, or at the end if it never does
@@ -117,7 +117,7 @@ type topicUsage struct {
 // plannedFill is the share of a disk that a fix plans to use. The rest absorbs uneven partitions and traffic peaks.
 const plannedFill = 0.7
 
-func diskUsageOf(spec *scenarios.Spec, cluster int) *diskUsage {
+func diskUsageOf(spec *scenario.Spec, cluster int) *diskUsage {
 	u := &diskUsage{spec: spec, cluster: &spec.Clusters[cluster], size: math.Inf(1)}
 	for i := range u.cluster.Brokers {
 		if h := u.cluster.Brokers[i].Hardware; h != nil && h.Disk > 0 {
@@ -133,8 +133,8 @@ func diskUsageOf(spec *scenarios.Spec, cluster int) *diskUsage {
 		for _, f := range guarantee.Feeds(spec, i) {
 			x.rate += f.Records(0, spec.Duration) * f.RecordSize / spec.Duration.Seconds() / float64(topic.Partitions)
 		}
-		horizon := 100 * scenarios.Year
-		if topic.Config.RetentionTime == scenarios.Forever && topic.Config.RetentionBytes == scenarios.Unbounded {
+		horizon := 100 * scenario.Year
+		if topic.Config.RetentionTime == scenario.Forever && topic.Config.RetentionBytes == scenario.Unbounded {
 			horizon = spec.Duration
 		}
 		x.kept = x.replicas * (spec.Keeps(i, x.rate, horizon, 1) + x.rate*topic.Config.FileDeleteDelay.Seconds())
@@ -159,7 +159,7 @@ func (u *diskUsage) largerDisks() []Cure {
 	return []Cure{{
 		Setting: fmt.Sprintf("disks of %s instead of %s, which hold all that retention keeps", bytes(gib*int64(unit.GiB)), bytes(int64(u.size))),
 		Price:   "the additional storage",
-		Set:     []scenarios.Override{inCluster(u.cluster, "hardware.disk", fmt.Sprintf("%dGiB", gib))},
+		Set:     []scenario.Override{inCluster(u.cluster, "hardware.disk", fmt.Sprintf("%dGiB", gib))},
 	}}
 }
 
@@ -181,7 +181,7 @@ func (u *diskUsage) smallerLogs() []Cure {
 	// A log exceeds retention.bytes by up to one segment, and by what arrives until the next check and the deletion.
 	const frequentCheck, segments = 10 * time.Second, 8
 	holds, check := room/inflow, u.cluster.Config.RetentionCheckInterval // holds is in seconds of traffic
-	var set, broker []scenarios.Override
+	var set, broker []scenario.Override
 	if check > frequentCheck && check.Seconds() > holds/4 {
 		check = frequentCheck
 		broker = append(broker, inCluster(u.cluster, "config.log.retention.check.interval.ms", check))
@@ -193,7 +193,7 @@ func (u *diskUsage) smallerLogs() []Cure {
 		if keep <= 0 {
 			return nil
 		}
-		if x.Config.RetentionBytes == scenarios.Unbounded || keep < x.Config.RetentionBytes {
+		if x.Config.RetentionBytes == scenario.Unbounded || keep < x.Config.RetentionBytes {
 			set = append(set, topicSetting(x.Topic, "retention.bytes", keep))
 		}
 		if segment < float64(x.Config.SegmentBytes) {
@@ -211,9 +211,9 @@ func (u *diskUsage) smallerLogs() []Cure {
 }
 
 // smallerLogsWords names the settings that the flags of smallerLogs change.
-func smallerLogsWords(topics, broker []scenarios.Override) string {
+func smallerLogsWords(topics, broker []scenario.Override) string {
 	var others []string
-	if slices.ContainsFunc(topics, func(o scenarios.Override) bool { return strings.HasSuffix(o.Path, ".segment.bytes") }) {
+	if slices.ContainsFunc(topics, func(o scenario.Override) bool { return strings.HasSuffix(o.Path, ".segment.bytes") }) {
 		others = append(others, "a smaller segment.bytes")
 	}
 	if len(broker) > 0 {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const (
@@ -19,20 +19,20 @@ const (
 // An extender rewrites a cure for one producer, topic or group (the origin) for the other affected
 // ones (its peers).
 type extender struct {
-	spec      *scenarios.Spec
+	spec      *scenario.Spec
 	metric    string
 	affected  Affected
-	producers map[string]*scenarios.Producer
-	topics    map[string]*scenarios.Topic
-	groups    map[string]*scenarios.Group
+	producers map[string]*scenario.Producer
+	topics    map[string]*scenario.Topic
+	groups    map[string]*scenario.Group
 }
 
-func newExtender(spec *scenarios.Spec, metric string, affected Affected) *extender {
+func newExtender(spec *scenario.Spec, metric string, affected Affected) *extender {
 	return &extender{
 		spec: spec, metric: metric, affected: affected,
-		producers: indexByName(spec.Producers, func(p *scenarios.Producer) string { return p.Name }),
-		topics:    indexByName(spec.Topics, func(t *scenarios.Topic) string { return t.Name }),
-		groups:    indexByName(spec.Groups, func(g *scenarios.Group) string { return g.Name }),
+		producers: indexByName(spec.Producers, func(p *scenario.Producer) string { return p.Name }),
+		topics:    indexByName(spec.Topics, func(t *scenario.Topic) string { return t.Name }),
+		groups:    indexByName(spec.Groups, func(g *scenario.Group) string { return g.Name }),
 	}
 }
 
@@ -108,7 +108,7 @@ func (e *extender) topicsChangedBy(flags []string) []string {
 
 // forProducer rewrites flags for another producer and its topics. It returns nil if the first flag does
 // not apply to that producer.
-func (e *extender) forProducer(flags []string, origin, peer *scenarios.Producer) []string {
+func (e *extender) forProducer(flags []string, origin, peer *scenario.Producer) []string {
 	var set []string
 	isAcksAll := flags[0] == producerSetting(origin, "acks", "all").String()
 	if isAcksAll { // the replicas that it needs depend on the peer's own topics
@@ -116,7 +116,7 @@ func (e *extender) forProducer(flags []string, origin, peer *scenarios.Producer)
 		if set = asFlags(t.acksAll(peer)); len(set) == 0 {
 			return nil
 		}
-		if peer.Config.Acks == scenarios.AcksAll && len(set) == 1 {
+		if peer.Config.Acks == scenario.AcksAll && len(set) == 1 {
 			set = nil
 		}
 		flags = slices.DeleteFunc(slices.Clone(flags), func(flag string) bool { return slices.Contains(asFlags(t.acksAll(origin)), flag) })
@@ -135,7 +135,7 @@ func (e *extender) forProducer(flags []string, origin, peer *scenarios.Producer)
 	return set
 }
 
-func asFlags(set []scenarios.Override) []string {
+func asFlags(set []scenario.Override) []string {
 	flags := make([]string, len(set))
 	for i := range set {
 		flags[i] = set[i].String()
@@ -149,7 +149,7 @@ func movesLike[N ~int | ~int64](origin, peer N, value float64) bool {
 }
 
 // producerFlag returns the flag that gives a peer the origin's new value, or nil if the peer does not need it.
-func producerFlag(origin, peer *scenarios.Producer, key, value string) []string {
+func producerFlag(origin, peer *scenario.Producer, key, value string) []string {
 	o, p, number := &origin.Config, &peer.Config, numberIn(value)
 	duration := time.Duration(number) * time.Millisecond
 	applies := false
@@ -165,7 +165,7 @@ func producerFlag(origin, peer *scenarios.Producer, key, value string) []string 
 	case "config.acks":
 		applies = o.Acks == p.Acks
 	case "config.enable.idempotence": // which needs acks=all; the cure sets that only if the origin lacks it
-		applies = o.Idempotence == p.Idempotence && (p.Acks == scenarios.AcksAll || o.Acks != scenarios.AcksAll)
+		applies = o.Idempotence == p.Idempotence && (p.Acks == scenario.AcksAll || o.Acks != scenario.AcksAll)
 	case "keys":
 		applies = peer.Keys.Count > 0
 	case "partitioner":
@@ -180,7 +180,7 @@ func producerFlag(origin, peer *scenarios.Producer, key, value string) []string 
 }
 
 // producerNeeds reports whether a peer needs the origin's new value of a numeric setting.
-func producerNeeds(origin, peer *scenarios.Producer, key string, number float64) bool {
+func producerNeeds(origin, peer *scenario.Producer, key string, number float64) bool {
 	o, p, nanoseconds := &origin.Config, &peer.Config, number*float64(time.Millisecond)
 	sameClient := origin.Client == peer.Client
 	switch key {
@@ -212,7 +212,7 @@ func producerNeeds(origin, peer *scenarios.Producer, key string, number float64)
 
 // forTopic rewrites the flags that change a topic for another topic. It returns nil if the first of them
 // does not apply to that topic.
-func (e *extender) forTopic(flags []string, peer *scenarios.Topic) []string {
+func (e *extender) forTopic(flags []string, peer *scenario.Topic) []string {
 	var set []string
 	for _, flag := range flags {
 		origin, key := entryOf(flag, "topics", e.topics)
@@ -228,7 +228,7 @@ func (e *extender) forTopic(flags []string, peer *scenarios.Topic) []string {
 
 // topicNeeds reports whether a peer needs the origin's new value of a setting. Retention is only ever
 // raised: a topic that suffers from a full disk need not be the one that filled it.
-func topicNeeds(origin, peer *scenarios.Topic, key string, number float64) bool {
+func topicNeeds(origin, peer *scenario.Topic, key string, number float64) bool {
 	o, p := &origin.Config, &peer.Config
 	switch key {
 	case "replication_factor":
@@ -251,7 +251,7 @@ func topicNeeds(origin, peer *scenarios.Topic, key string, number float64) bool 
 
 // forGroup rewrites flags for another group. A remedy whose values depend on the group, such as its number
 // of members, is computed again for the peer. It returns nil if the first flag does not apply to that group.
-func (e *extender) forGroup(flags []string, origin, peer *scenarios.Group) []string {
+func (e *extender) forGroup(flags []string, origin, peer *scenario.Group) []string {
 	_, key := entryOf(flags[0], "consumers", e.groups)
 	if rank := slices.IndexFunc(e.remediesOf(origin, key), func(set []string) bool { return slices.Equal(set, flags) }); rank >= 0 {
 		if sets := e.remediesOf(peer, key); len(sets) > 0 {
@@ -274,7 +274,7 @@ func (e *extender) forGroup(flags []string, origin, peer *scenarios.Group) []str
 }
 
 // remediesOf returns the flags of a group's usual remedies that start with a key.
-func (e *extender) remediesOf(g *scenarios.Group, key string) [][]string {
+func (e *extender) remediesOf(g *scenario.Group, key string) [][]string {
 	var sets [][]string
 	for _, cure := range Usual(e.spec, e.metric, g) {
 		if len(cure.Set) > 0 && cure.Set[0].Path == "consumers."+g.Name+"."+key {
@@ -285,7 +285,7 @@ func (e *extender) remediesOf(g *scenarios.Group, key string) [][]string {
 }
 
 // groupValue returns a peer's value for a setting that the origin changes, and whether the peer needs it.
-func (e *extender) groupValue(origin, peer *scenarios.Group, key, value string) (string, bool) {
+func (e *extender) groupValue(origin, peer *scenario.Group, key, value string) (string, bool) {
 	o, p, number := &origin.Config, &peer.Config, numberIn(value)
 	nanoseconds := number * float64(time.Millisecond)
 	switch key {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // failureOf is how a group has failed to process a record; nil: it has not.
@@ -32,7 +32,7 @@ func (t *teller) blameFailures(w *wait, group int32) string {
 	switch {
 	case rule == nil:
 		return ""
-	case rule.Then != scenarios.Block:
+	case rule.Then != scenario.Block:
 		return t.blameRetries(group)
 	case rule.Sleeps() && t.blameBackoff(w, group):
 		return "failing record"
@@ -89,7 +89,7 @@ func (t *teller) blameRetries(group int32) string {
 // ends says whether a record was still failing when the run ended: no try after the last one was due before.
 func (t *teller) ends(f *eventlog.Failure) bool {
 	rule := t.Spec.Groups[t.Members[f.Member].Group].Processing.Failing
-	return rule.Lasts == scenarios.Forever || f.First+rule.Lasts > t.End
+	return rule.Lasts == scenario.Forever || f.First+rule.Lasts > t.End
 }
 
 // skippedAfter tells of a record that a group has passed over as its processing failed.
@@ -105,40 +105,40 @@ func (t *teller) skippedAfter(f *eventlog.Failure) {
 // deadLetters keep the records that nobody will ever process, and nobody waits for them.
 func deadLetters(s *scene) []Cure {
 	f := failingOf(s)
-	if f == nil || f.Lasts != scenarios.Forever && f.Last != scenarios.Skip {
+	if f == nil || f.Lasts != scenario.Forever && f.Last != scenario.Skip {
 		return nil
 	}
 	key, then := "on_failure", f.Then
 	if f.Last != 0 {
 		key, then = "retries.then", f.Last
 	}
-	if then == scenarios.DeadLetter {
+	if then == scenario.DeadLetter {
 		return nil
 	}
 	return []Cure{{
 		Setting: fmt.Sprintf("dead letters for %s: it puts a record aside whose processing fails, and goes on", s.group.Name),
-		Price:   "somebody has to look at what was put aside, and later records are processed without it", Set: s.inGroup("processing."+key, scenarios.DeadLetter),
+		Price:   "somebody has to look at what was put aside, and later records are processed without it", Set: s.inGroup("processing."+key, scenario.DeadLetter),
 	}}
 }
 
 // laterRetries have records whose processing fails wait elsewhere than in their partition.
 func laterRetries(s *scene) []Cure {
 	f := failingOf(s)
-	if f == nil || f.Lasts == scenarios.Forever || f.Then == scenarios.RetryTopic {
+	if f == nil || f.Lasts == scenario.Forever || f.Then == scenario.RetryTopic {
 		return nil
 	}
 	return []Cure{{
 		Setting: fmt.Sprintf("a retry topic for %s: records whose processing fails wait there for the next try", s.group.Name),
 		Price:   "they are processed after later ones of their key",
-		Set: append(append(s.inGroup("processing.on_failure", scenarios.RetryTopic),
-			s.inGroup("processing.retries.after", "[10s,1min]")...), s.inGroup("processing.retries.then", scenarios.DeadLetter)...),
+		Set: append(append(s.inGroup("processing.on_failure", scenario.RetryTopic),
+			s.inGroup("processing.retries.after", "[10s,1min]")...), s.inGroup("processing.retries.then", scenario.DeadLetter)...),
 	}}
 }
 
 // fewerRetries leave a group the time that it needs for other records.
 func fewerRetries(s *scene) []Cure {
 	f := failingOf(s)
-	if f == nil || f.Share == 0 || f.Lasts == scenarios.Forever || len(f.Pauses) < 2 {
+	if f == nil || f.Share == 0 || f.Lasts == scenario.Forever || len(f.Pauses) < 2 {
 		return nil
 	}
 	return []Cure{{
@@ -149,7 +149,7 @@ func fewerRetries(s *scene) []Cure {
 }
 
 // failingOf is which records the group fails to process, if it can do something else with them.
-func failingOf(s *scene) *scenarios.Failing {
+func failingOf(s *scene) *scenario.Failing {
 	if s.group == nil || s.group.Forward != nil {
 		return nil
 	}
@@ -159,5 +159,5 @@ func failingOf(s *scene) *scenarios.Failing {
 // retriedElsewhere says whether a record left its partition to a group that was to try it again: nothing waited for it there.
 func (t *teller) retriedElsewhere(record, group int32) bool {
 	f := t.Spec.Groups[group].Processing.Failing
-	return f != nil && f.Then == scenarios.RetryTopic && t.failureOf(record, group) != nil
+	return f != nil && f.Then == scenario.RetryTopic && t.failureOf(record, group) != nil
 }

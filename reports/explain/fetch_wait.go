@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // classFetchWait is lag caused by brokers that hold fetches until they have fetch.min.bytes.
 const classFetchWait = "fetch wait"
 
 // whyFetchWait explains a group's lag by its fetch wait, or returns "" if that does not account for it.
-func whyFetchWait(spec *scenarios.Spec, g *scenarios.Group, members int, lag time.Duration) string {
+func whyFetchWait(spec *scenario.Spec, g *scenario.Group, members int, lag time.Duration) string {
 	// A record that does not fit into one response waits for the next one, and then for processing.
 	const mostWaits = 3
 	w := spec.FetchWaitOf(g, members)
@@ -46,6 +46,6 @@ func shorterFetchWait(s *scene) []Cure {
 	return []Cure{{
 		Setting: fmt.Sprintf("fetch.max.wait.ms of %s for %s instead of %s", span(usual), s.group.Name, span(s.group.Config.FetchMaxWait)),
 		Price:   "more fetch requests, each with fewer records",
-		Set:     []scenarios.Override{groupSetting(s.group, "fetch.max.wait.ms", usual)},
+		Set:     []scenario.Override{groupSetting(s.group, "fetch.max.wait.ms", usual)},
 	}}
 }

@@ -22,7 +22,7 @@ producers: [{name: app, topic: events, rate: 100/s, record_size: 1 KB}]
 consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s}, config: {fetch.min.bytes: 20000000, fetch.max.wait.ms: 15000}}]
 `
 	for processing, named := range map[string]bool{"0.5 ms": true, "40 ms": false} {
-		spec := parse(t, fmt.Sprintf(scenario, processing))
+		spec := mustParse(t, fmt.Sprintf(scenario, processing))
 		set, err := models.Simulate(t.Context(), spec, models.Options{Workers: 1, Plane: "flow"})
 		if err != nil {
 			t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A lagPeak is the worst lag of a group in a run of the flow model.
@@ -66,7 +66,7 @@ func (e *evidence) flowLag() *Telling {
 
 // demandOf adds a feed from the result for each topic whose rate the scenario does not state, such as one that
 // services publish to. It assumes that the topic has a constant share of all traffic.
-func (e *evidence) demandOf(g *scenarios.Group) *demand {
+func (e *evidence) demandOf(g *scenario.Group) *demand {
 	d := demandOf(e.spec, g)
 	for _, topic := range g.Topics {
 		part := e.value(e.ofTopic("records.generated", &e.spec.Topics[topic])) / e.value("records.generated")
@@ -191,17 +191,17 @@ func (p *lagPeak) fault() string {
 		if f.Process != nil || f.At > p.at {
 			continue
 		}
-		lasts := f.Duration == scenarios.Forever || f.At+f.Duration > from
+		lasts := f.Duration == scenario.Forever || f.At+f.Duration > from
 		var affects bool
 		switch {
-		case f.Kind.Traits().Hits == scenarios.Services:
+		case f.Kind.Traits().Hits == scenario.Services:
 			affects = waitsFor(spec.CallsBehind(g.Processing.Calls...), f, from, p.at)
 		case hitsBrokers(f):
 			affects = p.isHitBy(f, from, lasts)
-		case f.Kind == scenarios.Evacuation:
+		case f.Kind == scenario.Evacuation:
 			affects = f.At >= from || lasts && f.To == g.Cluster
 		default:
-			affects = (p.hitsGroup(f, g) || p.hitsUpstream(f)) && (f.At >= from || lasts && f.Kind == scenarios.SlowDownstream)
+			affects = (p.hitsGroup(f, g) || p.hitsUpstream(f)) && (f.At >= from || lasts && f.Kind == scenario.SlowDownstream)
 		}
 		if affects {
 			return fmt.Sprintf("%s fell behind when %s", g.Name, faultAt(spec, f))
@@ -211,21 +211,21 @@ func (p *lagPeak) fault() string {
 }
 
 // hitsUpstream reports whether a fault hits a group that forwards records to this one, which then get there late.
-func (p *lagPeak) hitsUpstream(f *scenarios.Fault) bool {
-	return slices.ContainsFunc(p.evidence.spec.Groups, func(g scenarios.Group) bool {
+func (p *lagPeak) hitsUpstream(f *scenario.Fault) bool {
+	return slices.ContainsFunc(p.evidence.spec.Groups, func(g scenario.Group) bool {
 		return g.Forward != nil && slices.Contains(p.group.Topics, *g.Forward) && p.hitsGroup(f, &g)
 	})
 }
 
 // isHitBy reports whether a fault of brokers can account for the lag. Records that waited in their producers during
 // an outage are old when it ends, so the lag may begin only then.
-func (p *lagPeak) isHitBy(f *scenarios.Fault, from time.Duration, lasts bool) bool {
+func (p *lagPeak) isHitBy(f *scenario.Fault, from time.Duration, lasts bool) bool {
 	spec, g := p.evidence.spec, p.group
 	if g.Forward != nil && f.Target.Cluster == spec.Topics[*g.Forward].Cluster && (lasts || f.At >= from) {
 		return true
 	}
 	stall := p.duration(Stall)
-	return f.At >= from || f.At+stall >= from-resumeTime && 2*stall >= p.lag || f.Kind == scenarios.RollingRestart && p.lag < p.set.Grid.Step+2*stall
+	return f.At >= from || f.At+stall >= from-resumeTime && 2*stall >= p.lag || f.Kind == scenario.RollingRestart && p.lag < p.set.Grid.Step+2*stall
 }
 
 // openTransactions explains the lag of a read_committed group by the commit interval of a producer.
@@ -239,7 +239,7 @@ func (p *lagPeak) openTransactions() *Telling {
 			writers = append(writers, g.Writer)
 		}
 	}
-	w := largest(writers, func(w **scenarios.Producer) float64 { return (*w).CommitEvery.Seconds() })
+	w := largest(writers, func(w **scenario.Producer) float64 { return (*w).CommitEvery.Seconds() })
 	if w == nil || 3*(*w).CommitEvery < p.lag {
 		return nil
 	}
@@ -361,7 +361,7 @@ func (p *lagPeak) nearCapacity() *Telling {
 
 // recovery explains a lag during re-replication, or during an outage at a random time.
 func (p *lagPeak) recovery() *Telling {
-	var cause *scenarios.Fault
+	var cause *scenario.Fault
 	for _, f := range p.brokerFaults() {
 		if f.Process != nil && 2*cmp.Or(p.duration(Stall), p.duration("leader.failover")) >= p.lag/2 {
 			return p.because("fault", fmt.Sprintf("%s could not read during a random fault (%s)", p.group.Name, p.evidence.spec.FaultWords(f)))
@@ -377,7 +377,7 @@ func (p *lagPeak) recovery() *Telling {
 	k := int((p.since - p.set.Grid.Start) / p.set.Grid.Step)
 	catchingUp := found && k < len(line.Max) && max(line.Max[k], line.Max[max(0, k-1)]) > 0
 	moving := cause.Move != nil && (p.value("reassign.time") == 0 || cause.At+p.duration("reassign.time") >= p.since-p.set.Grid.Step)
-	if !moving && (!catchingUp || cause.Duration == scenarios.Forever) {
+	if !moving && (!catchingUp || cause.Duration == scenario.Forever) {
 		return nil
 	}
 	return p.because(classCopying, fmt.Sprintf("%s fell behind during the re-replication after %s", p.group.Name, faultAt(p.evidence.spec, cause)))

@@ -3,13 +3,13 @@ package explain
 import (
 	"sort"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mostPartitions returns the number of partitions that the busiest consumer gets in a group of the given size.
 func (d *demand) mostPartitions(consumers int) (most int) {
 	consumers = max(1, consumers)
-	if d.group.Config.Assignor != scenarios.RangeAssignor || d.group.HasWarmups() {
+	if d.group.Config.Assignor != scenario.RangeAssignor || d.group.HasWarmups() {
 		return share(d.partitions, consumers)
 	}
 	for _, topic := range d.group.Topics { // the range assignor starts each topic with the same consumer

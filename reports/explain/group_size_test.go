@@ -31,7 +31,7 @@ func TestSuggestedCountsAreTheSmallestForTheirPartitions(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			spec := parse(t, fmt.Sprintf(`scenario: sizes
+			spec := mustParse(t, fmt.Sprintf(`scenario: sizes
 duration: 1 h
 cluster: {brokers: 3}
 topics: [{name: a, partitions: 36, replication_factor: 3}, {name: b, partitions: 36, replication_factor: 3}]

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Lag is the metric of how far consumers are behind.
@@ -221,7 +221,7 @@ func (t *teller) ruleLag() {
 }
 
 // cureLag offers what helps against a kind of lag.
-func (t *teller) cureLag(g *scenarios.Group, p int32) {
+func (t *teller) cureLag(g *scenario.Group, p int32) {
 	offers := []func(*scene) []Cure{moreMembers, widerAutoscaler}
 	switch t.told.Class {
 	case "no coordinator":
@@ -258,7 +258,7 @@ func (t *teller) cureLag(g *scenarios.Group, p int32) {
 }
 
 // busy is the share of a wait in which those who had the partition worked on records.
-func (t *teller) busy(w *wait, owners []tenure, g *scenarios.Group) float64 {
+func (t *teller) busy(w *wait, owners []tenure, g *scenario.Group) float64 {
 	done := 0
 	for i := range t.Reads {
 		r := &t.Reads[i]
@@ -421,7 +421,7 @@ func (t *teller) hottestOf(member int32, w *wait) (hottest int32, factor float64
 
 // blameFinding is where a record waited though its consumer was idle: its partition may have moved, or the high
 // watermark may have waited for followers that were busy with a backlog.
-func (t *teller) blameFinding(w *wait, g *scenarios.Group) string {
+func (t *teller) blameFinding(w *wait, g *scenario.Group) string {
 	moved := slices.ContainsFunc(t.Elections, func(e eventlog.Registration) bool {
 		return e.Partition == w.partition && e.After.Epoch != e.Before.Epoch && e.At > w.from-g.Config.MetadataMinAge && e.At < w.to
 	})
@@ -439,8 +439,8 @@ func (t *teller) blameFinding(w *wait, g *scenarios.Group) string {
 }
 
 // slowsDown says whether a fault makes the processing of a group take longer.
-func slowsDown(f *scenarios.Fault, group int32) bool {
-	return f.Kind == scenarios.SlowDownstream && (f.Target.Kind != scenarios.TargetMember || f.Target.Group == int(group))
+func slowsDown(f *scenario.Fault, group int32) bool {
+	return f.Kind == scenario.SlowDownstream && (f.Target.Kind != scenario.TargetMember || f.Target.Group == int(group))
 }
 
 // shares are how many partitions each member of a group had at an instant, of those that had any.

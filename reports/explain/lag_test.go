@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Lag has a reason: which group, and what kept it from reading or from being as fast as what came.
@@ -36,7 +37,7 @@ func TestLagHasItsReason(t *testing.T) {
 				effort.Long(t, "the other scenarios")
 			}
 			shipped, _ := scenarios.ByName(name)
-			spec, problems := scenarios.Parse(name, shipped.Source, []scenarios.Override{{Path: "runs", Value: "1"}})
+			spec, problems := scenarios.Parse(name, shipped.Source, []scenario.Override{{Path: "runs", Value: "1"}})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

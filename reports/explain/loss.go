@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // lost tells of the first record that ended so.
@@ -81,7 +81,7 @@ func (t *teller) lostAcked(id int32) {
 }
 
 // goneFromLog tells what took an appended record out of the log.
-func (t *teller) goneFromLog(id int32, appends []eventlog.Append, producer *scenarios.Producer) {
+func (t *teller) goneFromLog(id int32, appends []eventlog.Append, producer *scenario.Producer) {
 	r := &t.Records[id]
 	p := t.Batches[r.Batch].Partition
 	if len(appends) == 0 {
@@ -211,7 +211,7 @@ func (t *teller) goesOn(broker int32, at time.Duration) bool {
 
 // tail is a leader that died before a follower that succeeded it had fetched the last
 // records.
-func (t *teller) tail(role *eventlog.Role, held []holding, a *eventlog.Append, producer *scenarios.Producer) {
+func (t *teller) tail(role *eventlog.Role, held []holding, a *eventlog.Append, producer *scenario.Producer) {
 	t.told.Class = "crash tail"
 	if last := t.lastAppend(a); last-a.At > time.Second {
 		t.told.Class = "lagging follower"
@@ -229,7 +229,7 @@ func (t *teller) tail(role *eventlog.Role, held []holding, a *eventlog.Append, p
 }
 
 // move is a leader that was well, and is given a successor.
-func (t *teller) move(a *eventlog.Append, role *eventlog.Role, change *eventlog.Registration, producer *scenarios.Producer) {
+func (t *teller) move(a *eventlog.Append, role *eventlog.Role, change *eventlog.Registration, producer *scenario.Producer) {
 	t.told.Class = "planned move"
 	t.notKnown(a, role, change)
 	t.ruleAcks(producer.Config.Acks)
@@ -273,7 +273,7 @@ func (t *teller) lastAppend(a *eventlog.Append) time.Duration {
 }
 
 // zombie is a leader that went on after its successor was elected.
-func (t *teller) zombie(a *eventlog.Append, role *eventlog.Role, change *eventlog.Registration, producer *scenarios.Producer) {
+func (t *teller) zombie(a *eventlog.Append, role *eventlog.Role, change *eventlog.Registration, producer *scenario.Producer) {
 	t.told.Class = "zombie leader"
 	t.notKnown(a, role, change)
 	t.ruleAcks(producer.Config.Acks)
@@ -304,7 +304,7 @@ func (t *teller) unclean(p int32, role *eventlog.Role, change *eventlog.Registra
 }
 
 // lastKnown is the election that replaces an empty ISR and ELR.
-func (t *teller) lastKnown(producer *scenarios.Producer, machine bool) {
+func (t *teller) lastKnown(producer *scenario.Producer, machine bool) {
 	t.told.Class = "last known leader"
 	t.rule("With eligible leader replicas, and ISR and ELR empty, the last known leader is elected when it is back, even with unclean.leader.election.enable=false: "+
 		"its page cache may have been lost.", "metadata/.../controller/PartitionChangeBuilder.java; KIP-966, part 1")
@@ -315,7 +315,7 @@ func (t *teller) lastKnown(producer *scenarios.Producer, machine bool) {
 }
 
 // machine is a log that was lost with its machine.
-func (t *teller) machine(producer *scenarios.Producer) {
+func (t *teller) machine(producer *scenario.Producer) {
 	t.told.Class = "machine loss"
 	t.rulePageCache()
 	t.ruleElection()
@@ -329,8 +329,8 @@ func (t *teller) rulePageCache() {
 }
 
 // survive is what helps against the loss of machines.
-func (t *teller) survive(producer *scenarios.Producer) {
-	if producer.Config.Acks != scenarios.AcksAll {
+func (t *teller) survive(producer *scenario.Producer) {
+	if producer.Config.Acks != scenario.AcksAll {
 		t.cureAcksAll(producer)
 	}
 	topic := &t.Spec.Topics[producer.Topic]
@@ -343,7 +343,7 @@ func (t *teller) survive(producer *scenarios.Producer) {
 }
 
 // noTakeover is a record that no log holds any more though nobody took over.
-func (t *teller) noTakeover(p int32, producer *scenarios.Producer, held []holding) {
+func (t *teller) noTakeover(p int32, producer *scenario.Producer, held []holding) {
 	if t.machineTook(held, t.End) {
 		t.machine(producer)
 		return
@@ -357,7 +357,7 @@ func (t *teller) noTakeover(p int32, producer *scenarios.Producer, held []holdin
 }
 
 // neverAppended is a record that was acknowledged and yet in no log.
-func (t *teller) neverAppended(id int32, producer *scenarios.Producer) {
+func (t *teller) neverAppended(id int32, producer *scenario.Producer) {
 	t.told.Class = "taken for a duplicate"
 	p := t.Batches[t.Records[id].Batch].Partition
 	t.step(t.Records[id].At, "no leader of %s ever appended it: its sequence numbers had been used by a batch that the client had given up, and it was taken for that one",
@@ -376,7 +376,7 @@ func (t *teller) lostUnconfirmed(id int32) {
 	p := t.Batches[r.Batch].Partition
 	end, _ := t.ended(r.Batch)
 	t.attempts(r.Batch, end.At)
-	t.acknowledged(r.Batch, scenarios.AcksNone)
+	t.acknowledged(r.Batch, scenario.AcksNone)
 	appends := t.appends(r.Batch)
 	t.appended(appends, r.Index)
 	if len(appends) > 0 {

@@ -6,19 +6,19 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // classMinISR is a partition with fewer in-sync replicas than min.insync.replicas.
 const classMinISR = "too small an ISR"
 
 // isUnreplicated reports whether a topic has no follower that could replace a leader.
-func isUnreplicated(topic *scenarios.Topic) bool {
+func isUnreplicated(topic *scenario.Topic) bool {
 	return topic != nil && topic.ReplicationFactor == 1
 }
 
 // noSpareReplicaWords explains the outage of a topic that lacks a spare replica.
-func noSpareReplicaWords(topic *scenarios.Topic, effect string) string {
+func noSpareReplicaWords(topic *scenario.Topic, effect string) string {
 	relation := "equals min.insync.replicas"
 	if least := topic.Config.MinInsyncReplicas; least > topic.ReplicationFactor {
 		relation = fmt.Sprintf("is below min.insync.replicas (%d)", least)
@@ -54,18 +54,18 @@ func (e *evidence) belowMinISR(metric string) *Telling {
 }
 
 // waitsForReplicas reports whether any client writes to a topic with acks=all.
-func (e *evidence) waitsForReplicas(topic *scenarios.Topic) bool {
+func (e *evidence) waitsForReplicas(topic *scenario.Topic) bool {
 	is := func(t int) bool { return &e.spec.Topics[t] == topic }
-	return slices.ContainsFunc(e.spec.Producers, func(p scenarios.Producer) bool {
-		return p.Config.Acks == scenarios.AcksAll && slices.ContainsFunc(p.Writes(), is)
-	}) || slices.ContainsFunc(e.spec.Groups, func(g scenarios.Group) bool {
-		return g.Writer != nil && g.Forward != nil && g.Writer.Config.Acks == scenarios.AcksAll && is(*g.Forward)
+	return slices.ContainsFunc(e.spec.Producers, func(p scenario.Producer) bool {
+		return p.Config.Acks == scenario.AcksAll && slices.ContainsFunc(p.Writes(), is)
+	}) || slices.ContainsFunc(e.spec.Groups, func(g scenario.Group) bool {
+		return g.Writer != nil && g.Forward != nil && g.Writer.Config.Acks == scenario.AcksAll && is(*g.Forward)
 	})
 }
 
 // timeBelowMinISR estimates for how long an affected partition of a topic had a leader but too few in-sync
 // replicas. It is 0 if the partitions were mostly without a leader.
-func (e *evidence) timeBelowMinISR(topic *scenarios.Topic) time.Duration {
+func (e *evidence) timeBelowMinISR(topic *scenario.Topic) time.Duration {
 	below, leaderless := e.value(e.ofTopic("under_min_isr.time", topic)), e.value(e.ofTopic("leaderless.time", topic))
 	if below <= 2*leaderless && !topic.LacksSpareReplica() || below <= 1.1*leaderless {
 		return 0
@@ -77,7 +77,7 @@ func (e *evidence) timeBelowMinISR(topic *scenarios.Topic) time.Duration {
 }
 
 // blameMinISR explains a metric by a topic's ISRs being below the minimum.
-func (e *evidence) blameMinISR(metric string, topic *scenarios.Topic, effect string) *Telling {
+func (e *evidence) blameMinISR(metric string, topic *scenario.Topic, effect string) *Telling {
 	t := &teller{Story: &eventlog.Story{Spec: e.spec}, told: Telling{Title: e.title(metric), Class: classMinISR, Rules: []Rule{minISRRule()}}}
 	if topic.LacksSpareReplica() {
 		t.told.Why = noSpareReplicaWords(topic, effect)

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // neverWritten says why a group that copies what it reads stopped; "": it did not. met is whether one of its members
 // has met a record that it can never write.
-func neverWritten(spec *scenarios.Spec, g *scenarios.Group, met bool) string {
+func neverWritten(spec *scenario.Spec, g *scenario.Group, met bool) string {
 	record, _ := spec.StopsAt(g)
 	switch {
 	case record > 0:
@@ -23,7 +23,7 @@ func neverWritten(spec *scenarios.Spec, g *scenarios.Group, met bool) string {
 }
 
 // refusesCopy says whether a record is too large for a group's producer, or for the topic that it copies into.
-func (t *teller) refusesCopy(g *scenarios.Group) bool {
+func (t *teller) refusesCopy(g *scenario.Group) bool {
 	its := func(producer int32) bool {
 		return g.Forward != nil && t.Spec.Producers[t.Producers[producer].Spec].Name == g.Name
 	}
@@ -36,7 +36,7 @@ func (t *teller) refusesCopy(g *scenarios.Group) bool {
 
 // blameCopy finds whether a group read nothing as it could not write; "": it could, or something else held it up for
 // longer.
-func (t *teller) blameCopy(w *wait, g *scenarios.Group, longest time.Duration) (class string) {
+func (t *teller) blameCopy(w *wait, g *scenario.Group, longest time.Duration) (class string) {
 	if why := neverWritten(t.Spec, g, t.refusesCopy(g)); why != "" {
 		t.told.Why = why
 		return "never written"

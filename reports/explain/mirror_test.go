@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestMirrorsLagHasItsReason: what kept a group from writing what it has read.
@@ -27,7 +28,7 @@ consumers: [{group: g, topics: [source], members: 1, processing: {time: 0.1 ms},
 		{"producers.app.record_size", "2 MiB", "g stopped at its first record, as it can never write 2 MiB to topic copy"},
 		{"producers.app.record_size", "{mean: 100 KiB, p99: 900 KiB}", "g stopped at a record that is too large for topic copy"},
 	} {
-		spec, problems := scenarios.Parse("mirror.yaml", []byte(text), []scenarios.Override{{Path: c.path, Value: c.value}, {Path: "producers.app.rate", Value: "20/s"}})
+		spec, problems := scenarios.Parse("mirror.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}, {Path: "producers.app.rate", Value: "20/s"}})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

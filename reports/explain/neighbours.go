@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // classQuota is a wait that brokers have asked a client for.
 const classQuota = "quota"
 
 // throttled reports whether some broker held a client with a quota back for most of the time between two instants.
-func (t *teller) throttled(q *scenarios.Quota, from, to time.Duration) bool {
+func (t *teller) throttled(q *scenario.Quota, from, to time.Duration) bool {
 	held, until := time.Duration(0), from
 	for _, x := range t.Throttles {
 		if ends := min(x.At+x.For, to); x.Quota == q.Of && ends > max(until, x.At) {
@@ -26,7 +26,7 @@ func (t *teller) throttled(q *scenarios.Quota, from, to time.Duration) bool {
 }
 
 // blameQuota says who was held back by which quota.
-func (t *teller) blameQuota(who string, q *scenarios.Quota) string {
+func (t *teller) blameQuota(who string, q *scenario.Quota) string {
 	t.told.Why = throttledWords(who, q)
 	t.rule("A broker answers a client that is beyond its quota with a throttle time, and reads nothing of its connection for so long. It refuses nothing.",
 		"core/.../server/KafkaApis.scala, ClientQuotaManager; KIP-219")
@@ -34,7 +34,7 @@ func (t *teller) blameQuota(who string, q *scenarios.Quota) string {
 	return classQuota
 }
 
-func throttledWords(who string, q *scenarios.Quota) string {
+func throttledWords(who string, q *scenario.Quota) string {
 	if q.Of == who {
 		return "brokers throttled " + who + ", which wanted more than its quota"
 	}
@@ -69,7 +69,7 @@ func (t *teller) heldBack(longer time.Duration) bool {
 }
 
 // throttledOfDay says which client of a group's records a day has held back for at least so long; "": none.
-func throttledOfDay(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, least time.Duration) string {
+func throttledOfDay(set *result.Set, spec *scenario.Spec, g *scenario.Group, least time.Duration) string {
 	held := func(label string) bool {
 		m, found := set.Metric("throttled.time{" + label + "}")
 		return found && set.Greatest(m).Value > least.Seconds()
@@ -89,7 +89,7 @@ func throttledOfDay(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, l
 }
 
 // writersTo are the producers whose records a group reads; all without one.
-func writersTo(spec *scenarios.Spec, g *scenarios.Group) (all []*scenarios.Producer) {
+func writersTo(spec *scenario.Spec, g *scenario.Group) (all []*scenario.Producer) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		if g == nil || slices.ContainsFunc(p.Writes(), func(t int) bool { return slices.Contains(g.Topics, t) }) {
@@ -110,7 +110,7 @@ func largerQuota(s *scene) (all []Cure) {
 	return all
 }
 
-func twiceTheQuota(q *scenarios.Quota) []Cure {
+func twiceTheQuota(q *scenario.Quota) []Cure {
 	kind, name, _ := strings.Cut(q.Of, " ")
 	list := map[string]string{"user": "users.", "producer": "producers.", "group": "consumers."}[kind]
 	cure := Cure{Setting: "twice the quota of " + q.Of, Price: "its neighbours have less of the brokers when it takes that much"}
@@ -119,7 +119,7 @@ func twiceTheQuota(q *scenarios.Quota) []Cure {
 		is   float64
 	}{{"producer_byte_rate", float64(q.Produce)}, {"consumer_byte_rate", float64(q.Fetch)}, {"request_percentage", q.Request}} {
 		if limit.is > 0 {
-			cure.Set = append(cure.Set, scenarios.Override{Path: list + name + ".config." + limit.name, Value: strconv.FormatFloat(2*limit.is, 'f', -1, 64)})
+			cure.Set = append(cure.Set, scenario.Override{Path: list + name + ".config." + limit.name, Value: strconv.FormatFloat(2*limit.is, 'f', -1, 64)})
 		}
 	}
 	if len(cure.Set) == 0 {
@@ -134,7 +134,7 @@ func spareNodes(s *scene) (all []Cure) {
 		return nil
 	}
 	g, n := s.group, s.group.Nodes
-	if shares := s.spec.SharesNodes(slices.IndexFunc(s.spec.Groups, func(x scenarios.Group) bool { return x.Name == g.Name })); shares && n.Spare > 0 && !n.Reserved {
+	if shares := s.spec.SharesNodes(slices.IndexFunc(s.spec.Groups, func(x scenario.Group) bool { return x.Name == g.Name })); shares && n.Spare > 0 && !n.Reserved {
 		all = append(all, Cure{
 			Setting: "the spare room of " + g.Name + " reserved for it", Price: "other groups wait for nodes more often", Set: s.inGroup("nodes.reserved", true),
 		})
@@ -149,7 +149,7 @@ func spareNodes(s *scene) (all []Cure) {
 }
 
 // waitedForNodes reports whether a group that its autoscaler could have made large enough had to wait for room.
-func waitedForNodes(set *result.Set, g *scenarios.Group) bool {
+func waitedForNodes(set *result.Set, g *scenario.Group) bool {
 	wait, found := set.Metric("nodes.wait{group=" + g.Name + "}")
 	return found && g.Autoscaler != nil && set.Greatest(wait).Value > 0
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // classOpenTransaction is lag behind a transaction that is neither committed nor aborted.
@@ -21,7 +21,7 @@ func lastStableOffsetRule() Rule {
 }
 
 // blameOpenTransaction reports whether a record waited mostly for a transaction to end, and explains that.
-func (t *teller) blameOpenTransaction(w *wait, g *scenarios.Group) bool {
+func (t *teller) blameOpenTransaction(w *wait, g *scenario.Group) bool {
 	half := (w.to - w.from) / 2
 	instances := t.transactionalWriters(w, g)
 	for _, instance := range instances {
@@ -57,7 +57,7 @@ func (t *teller) blameOpenTransaction(w *wait, g *scenarios.Group) bool {
 
 // transactionalWriters are the producer instances whose transactions can block a record: those that had written to
 // its partition, and the group's own, whose transactions contain its offsets.
-func (t *teller) transactionalWriters(w *wait, g *scenarios.Group) (instances []int32) {
+func (t *teller) transactionalWriters(w *wait, g *scenario.Group) (instances []int32) {
 	wrote := make([]bool, len(t.Producers))
 	for i := range t.Appends {
 		a := &t.Appends[i]
@@ -102,7 +102,7 @@ func (t *teller) lifeOf(node int32, w window) {
 }
 
 // shorterTransactionTimeout makes the coordinator abort an abandoned transaction sooner.
-func shorterTransactionTimeout(p *scenarios.Producer) []Cure {
+func shorterTransactionTimeout(p *scenario.Producer) []Cure {
 	const least = 10 * time.Second // the default of Kafka Streams with exactly_once_v2
 	shorter := max(least, 3*p.CommitEvery)
 	if shorter > p.Config.TransactionTimeout/2 {
@@ -111,12 +111,12 @@ func shorterTransactionTimeout(p *scenarios.Producer) []Cure {
 	return []Cure{{
 		Setting: fmt.Sprintf("transaction.timeout.ms of %s for %s instead of %s: an abandoned transaction is aborted sooner", span(shorter), p.Name, span(p.Config.TransactionTimeout)),
 		Price:   "a healthy transaction that takes this long is aborted too",
-		Set:     []scenarios.Override{producerSetting(p, "transaction.timeout.ms", shorter)},
+		Set:     []scenario.Override{producerSetting(p, "transaction.timeout.ms", shorter)},
 	}}
 }
 
 // blameCommitInterval explains the lag of a read_committed group by the length of a producer's transactions.
-func (t *Telling) blameCommitInterval(g *scenarios.Group, p *scenarios.Producer) {
+func (t *Telling) blameCommitInterval(g *scenario.Group, p *scenario.Producer) {
 	t.Class = classOpenTransaction
 	t.Why = fmt.Sprintf("%s keeps each transaction open for %s, and %s reads only committed records", p.Name, span(p.CommitEvery), g.Name)
 	t.Rules = append(t.Rules, lastStableOffsetRule())
@@ -124,6 +124,6 @@ func (t *Telling) blameCommitInterval(g *scenarios.Group, p *scenarios.Producer)
 	t.Cures = append(t.Cures, Cure{
 		Setting: fmt.Sprintf("transactions of %s for %s instead of %s", span(shorter), p.Name, span(p.CommitEvery)),
 		Price:   "more requests to the transaction coordinator",
-		Set:     []scenarios.Override{{Path: "producers." + p.Name + ".transactions.every", Value: settingValue(shorter) + " ms"}},
+		Set:     []scenario.Override{{Path: "producers." + p.Name + ".transactions.every", Value: settingValue(shorter) + " ms"}},
 	})
 }

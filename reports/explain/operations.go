@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -62,9 +62,9 @@ func (t *teller) blameCopying(from, to time.Duration) string {
 	} else {
 		t.told.Why = why(classCopying) + " after " + faultAt(t.Spec, &t.Spec.Faults[fault])
 	}
-	if h := t.Spec.Clusters[0].Brokers[0].Hardware; fault >= 0 && t.Spec.Faults[fault].Move.Throttle == scenarios.Unthrottled {
+	if h := t.Spec.Clusters[0].Brokers[0].Hardware; fault >= 0 && t.Spec.Faults[fault].Move.Throttle == scenario.Unthrottled {
 		throttle := fmt.Sprintf("%.0fMB/s", max(1, float64(min(h.NetworkBase, h.DiskWrite))/10e6))
-		t.cure(fmt.Sprintf("a throttle of %s on the move", throttle), "the move takes longer", scenarios.Override{Path: fmt.Sprintf("faults.%d.throttle", fault), Value: throttle})
+		t.cure(fmt.Sprintf("a throttle of %s on the move", throttle), "the move takes longer", scenario.Override{Path: fmt.Sprintf("faults.%d.throttle", fault), Value: throttle})
 	}
 	if t.config().ReplicaFetchResponseMax > unit.MiB {
 		t.cure("smaller responses to followers (replica.fetch.response.max.bytes)", "more requests, and a broker that returns catches up more slowly",
@@ -74,7 +74,7 @@ func (t *teller) blameCopying(from, to time.Duration) string {
 }
 
 // switched tells, if it is so, that a group went on in another cluster between two instants.
-func (t *teller) switched(group *scenarios.Group, from, to time.Duration) bool {
+func (t *teller) switched(group *scenario.Group, from, to time.Duration) bool {
 	for _, x := range t.Faults {
 		f := &t.Spec.Faults[x.Index]
 		if f.Switch == nil || x.Begin || x.At < from || x.At > to || t.Spec.Groups[f.Target.Group].Name != group.Name {
@@ -83,7 +83,7 @@ func (t *teller) switched(group *scenarios.Group, from, to time.Duration) bool {
 		t.told.Class = "switched"
 		t.rule("Offsets of one cluster mean nothing in another. MirrorMaker 2 translates those that are committed at intervals, and writes them there at intervals; without it a group begins by auto.offset.reset.",
 			"connect/mirror/.../MirrorCheckpointTask.java, OffsetSyncStore.java")
-		set := []scenarios.Override{
+		set := []scenario.Override{
 			{Path: fmt.Sprintf("faults.%d.offsets", x.Index), Value: "translated"}, {Path: fmt.Sprintf("faults.%d.duration", x.Index), Value: fmt.Sprintf("%.0fs", 2*f.Switch.Every.Seconds())},
 		}
 		t.cure(fmt.Sprintf("translated offsets, and %s between the last commit here and the start there", span(2*f.Switch.Every)), "the group lags by as much", set...)

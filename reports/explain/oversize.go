@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // refusedForSize is the batch that a broker found too large when a batch was given up:
@@ -22,12 +22,12 @@ func (t *teller) refusedForSize(batch int32, at time.Duration) *eventlog.Batch {
 }
 
 // tooLargeForTopic tells the rule of a batch that was refused for its size.
-func (t *teller) tooLargeForTopic(at time.Duration, refused *eventlog.Batch, producer *scenarios.Producer) {
+func (t *teller) tooLargeForTopic(at time.Duration, refused *eventlog.Batch, producer *scenario.Producer) {
 	t.told.Class = "too large"
 	topic := &t.Spec.Topics[producer.Topic]
 	size := fmt.Sprintf("%s bytes, and topic %s takes %s", count(int64(refused.Bytes)), topic.Name, count(int64(topic.Config.MaxMessageBytes)))
 	largest := producer.Config.BatchSize
-	if producer.Client == scenarios.FranzGo {
+	if producer.Client == scenario.FranzGo {
 		t.step(at, "given up: a batch for the partition has %s", size)
 		t.rule("A broker refuses a batch that is larger than max.message.bytes after compression. franz-go does not split it: it fails all that it has buffered for the partition.",
 			"storage/.../log/UnifiedLog.java, analyzeAndValidateRecords; pkg/kgo/sink.go of franz-go, finishBatch")
@@ -39,5 +39,5 @@ func (t *teller) tooLargeForTopic(at time.Duration, refused *eventlog.Batch, pro
 	}
 	t.cure(fmt.Sprintf("max.message.bytes of topic %s as large as what the client sends: %s", topic.Name, count(int64(largest))),
 		"brokers, followers and readers hold batches of that size in memory, and others wait behind them",
-		scenarios.Override{Path: "topics." + topic.Name + ".config.max.message.bytes", Value: settingValue(int64(largest))})
+		scenario.Override{Path: "topics." + topic.Name + ".config.max.message.bytes", Value: settingValue(int64(largest))})
 }

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // outOfOrder is how a leader refuses a batch whose turn has passed, or has not come.
@@ -18,7 +18,7 @@ const classOvertaken = "overtaken"
 // again and again; franz-go begins anew with another epoch.
 func (t *teller) overtaken(batch int32, until time.Duration) (eventlog.Gap, bool) {
 	b := &t.Batches[batch]
-	if t.Spec.Producers[t.Producers[b.Producer].Spec].Client != scenarios.Java {
+	if t.Spec.Producers[t.Producers[b.Producer].Spec].Client != scenario.Java {
 		return eventlog.Gap{}, false
 	}
 	for i := range t.Answers {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // handed is the poll in which a member was handed a record that it has processed.
@@ -32,9 +32,9 @@ func (t *teller) tookFor(poll *eventlog.Poll) time.Duration {
 // overdue is the poll after which a member's application had not polled again within
 // max.poll.interval.ms, so that a record was processed once more: the one that it was handed
 // in, or one soon after, before its offset was committed. Else it is nil.
-func (t *teller) overdue(read, again *eventlog.Read, c *scenarios.ConsumerConfig) *eventlog.Poll {
+func (t *teller) overdue(read, again *eventlog.Read, c *scenario.ConsumerConfig) *eventlog.Poll {
 	first := t.handed(read)
-	if first == nil || c.MaxPollInterval == scenarios.Forever {
+	if first == nil || c.MaxPollInterval == scenario.Forever {
 		return nil
 	}
 	for i := range t.Polls {
@@ -46,7 +46,7 @@ func (t *teller) overdue(read, again *eventlog.Read, c *scenarios.ConsumerConfig
 }
 
 // polledTooLate tells the rule of a poll that was overdue, and what keeps one in time.
-func (t *teller) polledTooLate(poll *eventlog.Poll, spec *scenarios.Group) {
+func (t *teller) polledTooLate(poll *eventlog.Poll, spec *scenario.Group) {
 	took := t.tookFor(poll)
 	n := t.polledAt(poll)
 	limit := spec.Config.MaxPollInterval

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Affected names the producers, topics and groups in which a problem occurs, the worst first.
@@ -36,7 +36,7 @@ type Part struct {
 }
 
 // Proposals returns the changes that a diagnosis suggested, followed by those that often reduce the metric.
-func Proposals(spec *scenarios.Spec, metric string, diagnosed []result.Cure, affected Affected) []Proposal {
+func Proposals(spec *scenario.Spec, metric string, diagnosed []result.Cure, affected Affected) []Proposal {
 	e := newExtender(spec, metric, affected)
 	var all []Proposal
 	covered := map[string]bool{} // paths for which no guess is needed
@@ -50,7 +50,7 @@ func Proposals(spec *scenarios.Spec, metric string, diagnosed []result.Cure, aff
 		}
 		all = append(all, p)
 	}
-	var worst *scenarios.Group
+	var worst *scenario.Group
 	if metric == Lag && len(affected.Groups) > 0 {
 		worst = e.groups[affected.Groups[0]]
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // offsetOf is where a batch stands: the base of its last append and the record's place.
@@ -78,7 +78,7 @@ func (t *teller) members(group int32, w window) {
 		f := &t.Faults[i]
 		spec := &t.Spec.Faults[f.Index]
 		switch {
-		case !w.has(f.At) || !of(f.Node) || spec.Kind != scenarios.SlowDownstream:
+		case !w.has(f.At) || !of(f.Node) || spec.Kind != scenario.SlowDownstream:
 		case f.Begin:
 			t.around(f.At, "%s: processing takes %s %g times as long", t.faultName(f.Index), t.NodeName(f.Node), spec.Factor)
 		default:
@@ -179,25 +179,25 @@ func (t *teller) lostToRetention(id int32) {
 }
 
 // longerRetention is ten times as much of what limits a topic's logs.
-func longerRetention(topic *scenarios.Topic) []scenarios.Override {
-	var set []scenarios.Override
+func longerRetention(topic *scenario.Topic) []scenario.Override {
+	var set []scenario.Override
 	const longer = 10
-	if c := &topic.Config; c.RetentionTime != scenarios.Forever {
+	if c := &topic.Config; c.RetentionTime != scenario.Forever {
 		set = append(set, topicSetting(topic, "retention.ms", longer*c.RetentionTime))
 	}
-	if c := &topic.Config; c.RetentionBytes != scenarios.Unbounded {
+	if c := &topic.Config; c.RetentionBytes != scenario.Unbounded {
 		set = append(set, topicSetting(topic, "retention.bytes", longer*c.RetentionBytes))
 	}
 	return set
 }
 
-func retentionWords(c *scenarios.TopicConfig) string {
+func retentionWords(c *scenario.TopicConfig) string {
 	switch {
-	case c.RetentionTime != scenarios.Forever && c.RetentionBytes != scenarios.Unbounded:
+	case c.RetentionTime != scenario.Forever && c.RetentionBytes != scenario.Unbounded:
 		return fmt.Sprintf("retention.ms %s, retention.bytes %s", span(c.RetentionTime), result.Quantity(float64(c.RetentionBytes), "bytes"))
-	case c.RetentionBytes != scenarios.Unbounded:
+	case c.RetentionBytes != scenario.Unbounded:
 		return "retention.bytes " + result.Quantity(float64(c.RetentionBytes), "bytes")
-	case c.RetentionTime != scenarios.Forever:
+	case c.RetentionTime != scenario.Forever:
 		return "retention.ms " + span(c.RetentionTime)
 	}
 	return "no limit"
@@ -254,12 +254,12 @@ func (t *teller) lostSkipped(id int32) {
 	t.rule("The group resumes at the committed offset. What was committed when the records were handed out, and was not processed when the member stopped, nobody processes: the next owner begins behind it.",
 		"clients/.../consumer/internals/ConsumerCoordinator.java (positions are committed, not results)")
 	price := "records are processed again after a crash or a move of their partition, those since the last commit"
-	if spec.Commit == scenarios.CommitAfterProcessing || spec.Commit == scenarios.CommitAfterEachPoll {
+	if spec.Commit == scenario.CommitAfterProcessing || spec.Commit == scenario.CommitAfterEachPoll {
 		t.advise("an application that commits what it has processed: the offsets were past that", price)
 		return
 	}
 	t.cure("committing after processing or after each poll, not before: the application commits what is done", price,
-		scenarios.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_processing"})
+		scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_processing"})
 }
 
 // handedOut is the first time that a record was handed to a member of a group, and when
@@ -386,7 +386,7 @@ func (t *teller) beginning(again *eventlog.Read, after time.Duration) time.Durat
 }
 
 // twiceWhy is the rule behind a record that was processed again.
-func (t *teller) twiceWhy(again, before *eventlog.Read, spec *scenarios.Group, committed int64, known bool) {
+func (t *teller) twiceWhy(again, before *eventlog.Read, spec *scenario.Group, committed int64, known bool) {
 	if again.Offset != before.Offset {
 		t.told.Class = "written twice"
 		t.rule("The record stands in the log twice, and each copy is delivered.", "--explain=duplicated.produced tells how it was")
@@ -410,14 +410,14 @@ func (t *teller) twiceWhy(again, before *eventlog.Read, spec *scenarios.Group, c
 	t.rule("A partition's new owner begins at the group's committed offset ("+where+"): all that was processed since that commit is delivered once more. "+
 		"Kafka promises at least once, and not once.", "clients/.../consumer/internals/ConsumerCoordinator.java; group-coordinator/.../OffsetMetadataManager.java")
 	switch spec.Commit {
-	case scenarios.CommitAfterProcessing:
+	case scenario.CommitAfterProcessing:
 		t.cure(fmt.Sprintf("committing after each poll, or a shorter auto.commit.interval.ms than %s", span(spec.Config.AutoCommitInterval)),
 			"more commits: each is a write at acks=all to __consumer_offsets, and after_each_poll waits for it",
-			scenarios.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_each_poll"})
-	case scenarios.CommitAfterEachPoll:
+			scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_each_poll"})
+	case scenario.CommitAfterEachPoll:
 		t.cure(fmt.Sprintf("a smaller max.poll.records than %s", limit(spec.Config.MaxPollRecords)), "more polls and commits for as many records",
 			groupSetting(spec, "max.poll.records", max(1, min(spec.Config.MaxPollRecords, 500)/10)))
-	case scenarios.CommitBeforeProcessing: // and the commit had not been taken when the partition moved
+	case scenario.CommitBeforeProcessing: // and the commit had not been taken when the partition moved
 	}
 	t.advise("processing that may be done twice (idempotent, or with the offset stored beside the result)", "work in the application, and nothing in Kafka")
 }

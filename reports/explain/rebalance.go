@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // cooperativeGap is why a cooperative rebalance causes duplicates and an eager one does not.
@@ -31,7 +31,7 @@ func eagerRebalancing(s *scene) []Cure {
 }
 
 // blameRedelivery says why a partition was read again from an earlier offset, between two reads of one record.
-func (t *teller) blameRedelivery(before, again *eventlog.Read, g *scenarios.Group) {
+func (t *teller) blameRedelivery(before, again *eventlog.Read, g *scenario.Group) {
 	name, group := t.Partitions[again.Partition].Name, t.Members[again.Member].Group
 	moved := slices.ContainsFunc(t.Ownerships, func(o eventlog.Ownership) bool {
 		return o.Owns && o.Member == again.Member && o.Partition == again.Partition && o.At > before.At && o.At <= again.At
@@ -42,7 +42,7 @@ func (t *teller) blameRedelivery(before, again *eventlog.Read, g *scenarios.Grou
 		t.told.Why = fmt.Sprintf("%s died or was paused before it had committed, and a rebalance gave %s to a consumer %s", t.MemberName(before.Member), name, resumed)
 	case moved || before.Member != again.Member:
 		t.told.Why = fmt.Sprintf("a rebalance of %s reassigned %s to a consumer %s", g.Name, name, resumed)
-		if g.Protocol == scenarios.Cooperative && g.Client == scenarios.Java && before.Member != again.Member && t.isRebalancing(group, before) {
+		if g.Protocol == scenario.Cooperative && g.Client == scenario.Java && before.Member != again.Member && t.isRebalancing(group, before) {
 			t.told.Why += "; " + cooperativeGap
 			t.told.Rules = append(t.told.Rules, cooperativeRule())
 			t.usual(g, eagerRebalancing)

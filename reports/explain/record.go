@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // producerOf is the specification of a record's producer.
-func (t *teller) producerOf(id int32) *scenarios.Producer {
+func (t *teller) producerOf(id int32) *scenario.Producer {
 	return &t.Spec.Producers[t.Producers[t.Records[id].Producer].Spec]
 }
 
@@ -112,17 +112,17 @@ func (t *teller) appended(appends []eventlog.Append, index int32) {
 }
 
 // acknowledged tells of a batch's acknowledgement, if there was one.
-func (t *teller) acknowledged(batch int32, acks scenarios.Acks) {
+func (t *teller) acknowledged(batch int32, acks scenario.Acks) {
 	end, known := t.ended(batch)
 	if !known || end.Why != eventlog.Acked {
 		return
 	}
 	switch acks {
-	case scenarios.AcksNone:
+	case scenario.AcksNone:
 		t.step(end.At, "counted as sent, for with acks=0 nobody is asked for an answer")
-	case scenarios.AcksLeader:
+	case scenario.AcksLeader:
 		t.step(end.At, "acknowledged to the producer: acks=1 asks for no more than the leader's own log")
-	case scenarios.AcksAll:
+	case scenario.AcksAll:
 		t.step(end.At, "acknowledged to the producer: all of the ISR had it (acks=all)")
 	}
 }

@@ -7,17 +7,17 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A scene is what remedies are for: a cluster, and who is in trouble there.
 type scene struct {
-	spec    *scenarios.Spec
-	cluster *scenarios.Cluster
-	group   *scenarios.Group // nil where it is none's trouble
+	spec    *scenario.Spec
+	cluster *scenario.Cluster
+	group   *scenario.Group // nil where it is none's trouble
 }
 
-func sceneOf(spec *scenarios.Spec, group *scenarios.Group) *scene {
+func sceneOf(spec *scenario.Spec, group *scenario.Group) *scene {
 	if group == nil {
 		return &scene{spec: spec, cluster: &spec.Clusters[0]}
 	}
@@ -69,7 +69,7 @@ func remedies() []remedy {
 
 // Usual is what usually helps against a metric that is too large, of a group or of none (nil). Nobody
 // has tried it on this scenario. The first of each kind stand before the others: there may be one for each producer.
-func Usual(spec *scenarios.Spec, metric string, group *scenarios.Group) []Cure {
+func Usual(spec *scenario.Spec, metric string, group *scenario.Group) []Cure {
 	s := sceneOf(spec, group)
 	var first, others []Cure
 	for _, r := range remedies() {
@@ -84,13 +84,13 @@ func Usual(spec *scenarios.Spec, metric string, group *scenarios.Group) []Cure {
 }
 
 // inCluster is a key of the cluster.
-func (s *scene) inCluster(key string, value any) []scenarios.Override {
-	return []scenarios.Override{inCluster(s.cluster, key, value)}
+func (s *scene) inCluster(key string, value any) []scenario.Override {
+	return []scenario.Override{inCluster(s.cluster, key, value)}
 }
 
 // inGroup is a key of the group.
-func (s *scene) inGroup(key string, value any) []scenarios.Override {
-	return []scenarios.Override{{Path: "consumers." + s.group.Name + "." + key, Value: settingValue(value)}}
+func (s *scene) inGroup(key string, value any) []scenario.Override {
+	return []scenario.Override{{Path: "consumers." + s.group.Name + "." + key, Value: settingValue(value)}}
 }
 
 // moreMembers are so many that the busiest one has fewer partitions.
@@ -160,7 +160,7 @@ func waitForReplicas(s *scene) []Cure {
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
 		needsFewer := func(topic int) bool { return s.spec.Topics[topic].Config.MinInsyncReplicas < wholeReplication-1 }
-		if p.Config.Acks == scenarios.AcksAll && !slices.ContainsFunc(p.Writes(), needsFewer) {
+		if p.Config.Acks == scenario.AcksAll && !slices.ContainsFunc(p.Writes(), needsFewer) {
 			continue
 		}
 		all = append(all, Cure{
@@ -179,11 +179,11 @@ func pauseBetweenRestarts(s *scene) []Cure {
 	const enough = 30 * time.Second
 	var all []Cure
 	for i := range s.spec.Faults {
-		if f := &s.spec.Faults[i]; f.Kind == scenarios.RollingRestart && f.Pause < enough {
+		if f := &s.spec.Faults[i]; f.Kind == scenario.RollingRestart && f.Pause < enough {
 			all = append(all, Cure{
 				Setting: "a pause of 30 s between restarts, so that each broker is in sync again before the next one stops",
 				Price:   "the restart of the whole cluster takes longer",
-				Set:     []scenarios.Override{{Path: fmt.Sprintf("faults.%d.pause", i), Value: "30 s"}},
+				Set:     []scenario.Override{{Path: fmt.Sprintf("faults.%d.pause", i), Value: "30 s"}},
 			})
 		}
 	}
@@ -243,7 +243,7 @@ func shorterRequestTimeout(s *scene) []Cure {
 		all = append(all, Cure{
 			Setting: fmt.Sprintf("a request timeout of %s of producer %s instead of %s: it gives up a broker that does not respond sooner", span(shorter), p.Name, span(now)),
 			Price:   "a slow answer is taken for a lost one, and the batch is sent again: without idempotence it may be written twice",
-			Set:     []scenarios.Override{requestTimeout(p, shorter)},
+			Set:     []scenario.Override{requestTimeout(p, shorter)},
 		})
 	}
 	return all
@@ -255,13 +255,13 @@ func largerBuffer(s *scene) []Cure {
 	var all []Cure
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		if p.Client != scenarios.Java {
+		if p.Client != scenario.Java {
 			continue
 		}
 		all = append(all, Cure{
 			Setting: fmt.Sprintf("%d times the buffer.memory of producer %s", larger, p.Name),
 			Price:   "so much memory in each instance, and records that arrive later",
-			Set:     []scenarios.Override{producerSetting(p, "buffer.memory", larger*p.Config.BufferMemory)},
+			Set:     []scenario.Override{producerSetting(p, "buffer.memory", larger*p.Config.BufferMemory)},
 		})
 	}
 	return all
@@ -275,7 +275,7 @@ func withoutKeys(s *scene) []Cure {
 			all = append(all, Cure{
 				Setting: fmt.Sprintf("records of producer %s without keys: they go to the partitions that answer", p.Name),
 				Price:   "records that belong together are in several partitions, and lose their order",
-				Set:     []scenarios.Override{{Path: "producers." + p.Name + ".keys", Value: "none"}},
+				Set:     []scenario.Override{{Path: "producers." + p.Name + ".keys", Value: "none"}},
 			})
 		}
 	}
@@ -304,13 +304,13 @@ func leaveOnClose(s *scene) []Cure {
 	return []Cure{{
 		Setting: fmt.Sprintf("internal.leave.group.on.close=true for %s: others get the partitions of a member at once that closes", s.group.Name),
 		Price:   "partitions move at each restart, and with them the state that members keep",
-		Set:     []scenarios.Override{groupSetting(s.group, "internal.leave.group.on.close", true)},
+		Set:     []scenario.Override{groupSetting(s.group, "internal.leave.group.on.close", true)},
 	}}
 }
 
 // shorterMemberSession gives the partitions of a dead member to others sooner.
 func shorterMemberSession(s *scene) []Cure {
-	if s.group == nil || s.group.Protocol == scenarios.ConsumerProtocol {
+	if s.group == nil || s.group.Protocol == scenario.ConsumerProtocol {
 		return nil
 	}
 	now := s.group.Config.SessionTimeout
@@ -321,14 +321,14 @@ func shorterMemberSession(s *scene) []Cure {
 	return []Cure{{
 		Setting: fmt.Sprintf("session.timeout.ms of %s for %s instead of %s: others get the partitions of a dead member sooner", span(shorter), s.group.Name, span(now)),
 		Price:   "a member that pauses for so long loses its partitions, and records are processed again",
-		Set:     []scenarios.Override{groupSetting(s.group, "session.timeout.ms", shorter)},
+		Set:     []scenario.Override{groupSetting(s.group, "session.timeout.ms", shorter)},
 	}}
 }
 
 // fresherMetadata lets consumers find a new leader sooner.
 func fresherMetadata(s *scene) []Cure {
 	const sooner = 250 * time.Millisecond
-	if s.group == nil || s.group.Client != scenarios.FranzGo || s.group.Config.MetadataMinAge <= sooner {
+	if s.group == nil || s.group.Client != scenario.FranzGo || s.group.Config.MetadataMinAge <= sooner {
 		return nil
 	}
 	return []Cure{{
@@ -340,7 +340,7 @@ func fresherMetadata(s *scene) []Cure {
 
 // cooperative members go on while partitions move.
 func cooperative(s *scene) []Cure {
-	if s.group == nil || s.group.Protocol != scenarios.Eager {
+	if s.group == nil || s.group.Protocol != scenario.Eager {
 		return nil
 	}
 	return []Cure{{

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // inService is a key of a service.
-func inService(v *scenarios.Service, key string, value any) scenarios.Override {
-	return scenarios.Override{Path: "services." + v.Name + "." + key, Value: fmt.Sprint(value)}
+func inService(v *scenario.Service, key string, value any) scenario.Override {
+	return scenario.Override{Path: "services." + v.Name + "." + key, Value: fmt.Sprint(value)}
 }
 
 // moreThreads are for services that wait for others: such threads cost little.
@@ -22,7 +22,7 @@ func moreThreads(s *scene) []Cure {
 			all = append(all, Cure{
 				Setting: fmt.Sprintf("%d threads in each instance of %s instead of %d", times*v.Threads, v.Name, v.Threads),
 				Price:   "their memory, and more calls at a time for the services that they wait for",
-				Set:     []scenarios.Override{inService(v, "threads", times*v.Threads)},
+				Set:     []scenario.Override{inService(v, "threads", times*v.Threads)},
 			})
 		}
 	}
@@ -46,7 +46,7 @@ func givesUpSooner(s *scene) []Cure {
 		if shorter > v.Timeout/2 {
 			continue
 		}
-		set := []scenarios.Override{inService(v, "timeout", fmt.Sprintf("%dms", shorter.Milliseconds()))}
+		set := []scenario.Override{inService(v, "timeout", fmt.Sprintf("%dms", shorter.Milliseconds()))}
 		if v.Retries == 0 {
 			set = append(set, inService(v, "retries", 1))
 		}
@@ -59,7 +59,7 @@ func givesUpSooner(s *scene) []Cure {
 }
 
 // slowest is about what one in a hundred calls of each service takes, with those that it makes, while nothing is broken.
-func slowest(spec *scenarios.Spec) []time.Duration {
+func slowest(spec *scenario.Spec) []time.Duration {
 	all := make([]time.Duration, len(spec.Services)) // 0: not known yet
 	var of func(i int) time.Duration
 	of = func(i int) time.Duration {
@@ -69,14 +69,14 @@ func slowest(spec *scenarios.Spec) []time.Duration {
 		v := &spec.Services[i]
 		sum := 1 + v.Time.Time + 2*v.Network
 		switch v.Time.Distribution {
-		case scenarios.ExponentialTime:
+		case scenario.ExponentialTime:
 			sum += 4 * v.Time.Time // ln 100 times the mean
-		case scenarios.LognormalTime:
+		case scenario.LognormalTime:
 			sum += v.Time.P99 - v.Time.Time
-		case scenarios.FixedTime:
+		case scenario.FixedTime:
 		}
 		for _, to := range v.Calls {
-			sum = min(sum+of(to), scenarios.Forever/4)
+			sum = min(sum+of(to), scenario.Forever/4)
 		}
 		all[i] = sum
 		return sum
@@ -96,7 +96,7 @@ func moreOf(s *scene, among func(service int) bool) []Cure {
 		if v := &s.spec.Services[i]; len(v.Calls) == 0 && among(i) {
 			all = append(all, Cure{
 				Setting: fmt.Sprintf("%d instances of %s instead of %d", 2*v.Instances, v.Name, v.Instances),
-				Price:   "those machines", Set: []scenarios.Override{inService(v, "instances", 2*v.Instances)},
+				Price:   "those machines", Set: []scenario.Override{inService(v, "instances", 2*v.Instances)},
 			})
 		}
 	}
@@ -118,7 +118,7 @@ func retriesOfCallers(s *scene) (all []Cure) {
 		if q := &s.spec.Requests[i]; q.Retries == 0 {
 			all = append(all, Cure{
 				Setting: "2 retries for the requests of " + q.Name, Price: "up to three times the calls while a service is slow, which can keep it down",
-				Set: []scenarios.Override{{Path: "requests." + q.Name + ".retries", Value: "2"}},
+				Set: []scenario.Override{{Path: "requests." + q.Name + ".retries", Value: "2"}},
 			})
 		}
 	}
@@ -134,7 +134,7 @@ func patientCallers(s *scene) (all []Cure) {
 			all = append(all, Cure{
 				Setting: fmt.Sprintf("a timeout of %s for the requests of %s instead of %s", span(longer), q.Name, span(q.Timeout)),
 				Price:   "callers wait longer for an answer that may not come",
-				Set:     []scenarios.Override{{Path: "requests." + q.Name + ".timeout", Value: fmt.Sprintf("%dms", longer.Milliseconds())}},
+				Set:     []scenario.Override{{Path: "requests." + q.Name + ".timeout", Value: fmt.Sprintf("%dms", longer.Milliseconds())}},
 			})
 		}
 	}
@@ -148,7 +148,7 @@ func answersAtOnce(s *scene) []Cure {
 		if v := &s.spec.Services[i]; v.Acknowledged {
 			all = append(all, Cure{
 				Setting: v.Name + " answers before Kafka has acknowledged the record",
-				Price:   "what an instance has in its memory is lost if it dies", Set: []scenarios.Override{inService(v, "answers", "buffered")},
+				Price:   "what an instance has in its memory is lost if it dies", Set: []scenario.Override{inService(v, "answers", "buffered")},
 			})
 		}
 	}
@@ -159,7 +159,7 @@ func answersAtOnce(s *scene) []Cure {
 func moreRoom(s *scene) []Cure {
 	const times = 10
 	all := slices.Clone(s.spec.Requests)
-	all = slices.DeleteFunc(all, func(q scenarios.Requests) bool { return q.Buffer == scenarios.Unbounded || q.Retries == 0 })
+	all = slices.DeleteFunc(all, func(q scenario.Requests) bool { return q.Buffer == scenario.Unbounded || q.Retries == 0 })
 	cures := make([]Cure, len(all))
 	for i := range all {
 		q := &all[i]
@@ -167,7 +167,7 @@ func moreRoom(s *scene) []Cure {
 		cures[i] = Cure{
 			Setting: fmt.Sprintf("room for %s requests of %s that wait for a retry instead of %s", count(more), q.Name, count(q.Buffer)),
 			Price:   "their memory, and more retries when the services are back",
-			Set:     []scenarios.Override{{Path: "requests." + q.Name + ".buffer", Value: fmt.Sprint(more)}},
+			Set:     []scenario.Override{{Path: "requests." + q.Name + ".buffer", Value: fmt.Sprint(more)}},
 		}
 	}
 	return cures

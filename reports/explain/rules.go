@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // percentiles are the median and the 99th percentile of at least 20 delays.
@@ -28,8 +28,8 @@ func (t *teller) fencingTime() string {
 }
 
 // ruleAcks is what an acknowledgement at acks=1 is worth.
-func (t *teller) ruleAcks(acks scenarios.Acks) {
-	if acks != scenarios.AcksLeader {
+func (t *teller) ruleAcks(acks scenario.Acks) {
+	if acks != scenario.AcksLeader {
 		return
 	}
 	t.rule("With acks=1 the leader answers as soon as the batch is in its own log, that is in its page cache; no follower needs to have it.",
@@ -64,7 +64,7 @@ func (t *teller) ruleAllISR() {
 }
 
 // cureAcksAll is acks=all, and what it costs here.
-func (t *teller) cureAcksAll(producer *scenarios.Producer) {
+func (t *teller) cureAcksAll(producer *scenario.Producer) {
 	price := "each acknowledgement waits until the slowest of the ISR has fetched the batch"
 	if median, p99, known := t.copyDelay(); known {
 		price += fmt.Sprintf(" (here %s more in the median, %s at the 99th percentile, before anything broke)", span(median), span(p99))
@@ -79,8 +79,8 @@ func (t *teller) cureAcksAll(producer *scenarios.Producer) {
 }
 
 // cureAcks is what keeps a record that a leader has acknowledged.
-func (t *teller) cureAcks(producer *scenarios.Producer) {
-	if producer.Config.Acks == scenarios.AcksAll {
+func (t *teller) cureAcks(producer *scenario.Producer) {
+	if producer.Config.Acks == scenario.AcksAll {
 		t.survive(producer)
 		return
 	}
@@ -98,14 +98,14 @@ func (t *teller) cureSession() {
 
 // sooner is half of the session after which a silent broker is fenced, and whether that is worth it: with
 // less than two heartbeats in a session a single late one would fence a healthy broker.
-func sooner(c *scenarios.BrokerConfig) (shorter time.Duration, worth bool) {
+func sooner(c *scenario.BrokerConfig) (shorter time.Duration, worth bool) {
 	shorter = max(c.SessionTimeout/2, 2*c.HeartbeatInterval)
 	return shorter, shorter <= c.SessionTimeout*3/4
 }
 
 // batchSetting is a producer's setting of how long a record may wait.
 func patience(d time.Duration) string {
-	if d == scenarios.Forever {
+	if d == scenario.Forever {
 		return "no limit"
 	}
 	return span(d)

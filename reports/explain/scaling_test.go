@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // lagging is an hour in which two groups with autoscalers fall behind, h further than g, at the
@@ -75,9 +75,9 @@ func TestADayShortOfItsPartitions(t *testing.T) {
 	set := lagging(ofH(20, 20, 23, 23, ""), ofH(25, 23, 23, 30, "tolerance of KEDA's HPA"))
 	longest := []result.Column{{Name: "max", Values: []float64{90}}}
 	set.Metrics = []result.Metric{{Name: "lag.time", Samples: longest}, {Name: "lag.time{group=h}", Samples: longest}}
-	spec := &scenarios.Spec{
-		Topics: []scenarios.Topic{{Name: "events", Partitions: 24}},
-		Groups: []scenarios.Group{{Name: "h", Topics: []int{0}, Members: 23, Autoscaler: &autoscale.Config{Kind: "keda", Max: 24, Parameters: map[string]float64{"tolerance": 0.1}}}},
+	spec := &scenario.Spec{
+		Topics: []scenario.Topic{{Name: "events", Partitions: 24}},
+		Groups: []scenario.Group{{Name: "h", Topics: []int{0}, Members: 23, Autoscaler: &autoscale.Config{Kind: "keda", Max: 24, Parameters: map[string]float64{"tolerance": 0.1}}}},
 	}
 	const want = "KEDA kept h at 23 members for 24 partitions: the HPA's tolerance of 10 % leaves out the last ones"
 	if cause := withoutReplay(t, set, spec, explain.Lag); cause.Why != want {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Unanswered are the metrics of requests that nobody answered, which can be explained too.
@@ -70,7 +70,7 @@ func (t *teller) unanswered() {
 }
 
 // blameServices is where a group was slow for the sake of services that it calls.
-func (t *teller) blameServices(w *wait, g *scenarios.Group) string {
+func (t *teller) blameServices(w *wait, g *scenario.Group) string {
 	calls := t.Spec.CallsBehind(g.Processing.Calls...)
 	for i := range t.Spec.Faults {
 		if f := &t.Spec.Faults[i]; waitsFor(calls, f, w.from, w.to) {
@@ -90,9 +90,9 @@ func (t *teller) blameServices(w *wait, g *scenarios.Group) string {
 }
 
 // waitsFor says whether a fault hits, between two instants, a service that gets some of these calls.
-func waitsFor(calls []float64, f *scenarios.Fault, from, to time.Duration) bool {
-	return f.Kind.Traits().Hits == scenarios.Services && f.Process == nil && calls[f.Target.Service] > 0 &&
-		f.At <= to && (f.Duration == scenarios.Forever || f.At+f.Duration > from)
+func waitsFor(calls []float64, f *scenario.Fault, from, to time.Duration) bool {
+	return f.Kind.Traits().Hits == scenario.Services && f.Process == nil && calls[f.Target.Service] > 0 &&
+		f.At <= to && (f.Duration == scenario.Forever || f.At+f.Duration > from)
 }
 
 func (t *teller) service(i int32) string { return t.Spec.Services[i].Name }
@@ -138,7 +138,7 @@ func (t *teller) brokenServices(from, until time.Duration) string {
 	var all []string
 	for i := range t.Spec.Faults {
 		f := &t.Spec.Faults[i]
-		if f.Kind.Traits().Hits != scenarios.Services || f.At > until || f.Duration < scenarios.Forever && f.At+f.Duration < from {
+		if f.Kind.Traits().Hits != scenario.Services || f.At > until || f.Duration < scenario.Forever && f.At+f.Duration < from {
 			continue
 		}
 		t.step(f.At, "%s %s", t.Spec.TargetWords(&f.Target), troubleWords(f))
@@ -148,11 +148,11 @@ func (t *teller) brokenServices(from, until time.Duration) string {
 }
 
 // troubleWords says what begins with a fault of a service.
-func troubleWords(f *scenarios.Fault) string {
+func troubleWords(f *scenario.Fault) string {
 	switch f.Kind { //nolint:exhaustive // the others hit no service
-	case scenarios.ServiceSlow:
+	case scenario.ServiceSlow:
 		return "takes " + count(int64(f.Factor)) + " times as long"
-	case scenarios.ServiceErrors:
+	case scenario.ServiceErrors:
 		return "answers " + result.Percent(f.Share) + " of its calls with an error"
 	}
 	return "dies, with all that it works on"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // stalled tells of the longest time in which a partition acknowledged nothing although
@@ -60,7 +60,7 @@ func (t *teller) appendsUntil(batch int32, until time.Duration) []eventlog.Appen
 }
 
 // anyProducer is a producer of a partition's topic.
-func (t *teller) anyProducer(p int32) *scenarios.Producer {
+func (t *teller) anyProducer(p int32) *scenario.Producer {
 	for i := range t.Spec.Producers {
 		if int32(t.Spec.Producers[i].Topic) == t.Partitions[p].Topic {
 			return &t.Spec.Producers[i]

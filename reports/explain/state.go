@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // delayedByState explains a lag that comes from moving the state of a group after it was rescaled, and
 // returns "" for any other lag. The arguments at and lag are the time of the peak and its size in seconds.
-func delayedByState(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, run int, at time.Duration, lag float64) string {
+func delayedByState(set *result.Set, spec *scenario.Spec, g *scenario.Group, run int, at time.Duration, lag float64) string {
 	if g.State == nil || g.Autoscaler == nil {
 		return ""
 	}
@@ -32,7 +32,7 @@ func delayedByState(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, r
 
 // delayedByWarmups explains a lag that kept growing until a time because the instances that the
 // autoscaler had added were still warming up. It returns "" for any other lag.
-func delayedByWarmups(set *result.Set, spec *scenarios.Spec, g *scenarios.Group, at time.Duration) string {
+func delayedByWarmups(set *result.Set, spec *scenario.Spec, g *scenario.Group, at time.Duration) string {
 	partitions := tasksOf(spec, g)
 	// Moving every task takes this many rounds of at least one probing interval and one restore.
 	c := &g.Config.Streams
@@ -53,7 +53,7 @@ func delayedByWarmups(set *result.Set, spec *scenarios.Spec, g *scenarios.Group,
 }
 
 // tasksOf is the number of tasks of a Kafka Streams group: one for each partition that it reads.
-func tasksOf(spec *scenarios.Spec, g *scenarios.Group) (n int) {
+func tasksOf(spec *scenario.Spec, g *scenario.Group) (n int) {
 	for _, t := range g.Topics {
 		n += spec.Topics[t].Partitions
 	}
@@ -84,7 +84,7 @@ func fasterWarmups(s *scene) []Cure {
 	return []Cure{{
 		Setting: fmt.Sprintf("max.warmup.replicas=%d and probing.rebalance.interval.ms=%d for %s, so that tasks move to new instances sooner", most, shortest.Milliseconds(), s.group.Name),
 		Price:   "more restore traffic at once, and more rebalances",
-		Set: []scenarios.Override{
+		Set: []scenario.Override{
 			groupSetting(s.group, "max.warmup.replicas", most), groupSetting(s.group, "probing.rebalance.interval.ms", shortest),
 		},
 	}}
@@ -98,6 +98,6 @@ func standbyReplicas(s *scene) []Cure {
 	return []Cure{{
 		Setting: fmt.Sprintf("num.standby.replicas=1 for %s, so that another instance already has the state of each task", s.group.Name),
 		Price:   "twice the disk space for state, and each changelog is read once more",
-		Set:     []scenarios.Override{groupSetting(s.group, "num.standby.replicas", 1)},
+		Set:     []scenario.Override{groupSetting(s.group, "num.standby.replicas", 1)},
 	}}
 }

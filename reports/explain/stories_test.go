@@ -9,16 +9,17 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // within is how many replications a story is looked for in.
 const within = 200
 
-// parse parses a scenario.
-func parse(t *testing.T, text string) *scenarios.Spec {
+// mustParse parses a scenario.
+func mustParse(t *testing.T, text string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("story.yaml", []byte(text), nil)
 	if len(problems) > 0 {
@@ -57,7 +58,7 @@ func TestStories(t *testing.T) {
 				var metric, class string
 				d.ScanArgs(t, "metric", &metric)
 				d.ScanArgs(t, "class", &class)
-				return storyOf(t, parse(t, d.Input), metric, class)
+				return storyOf(t, mustParse(t, d.Input), metric, class)
 			})
 		})
 	}
@@ -78,7 +79,7 @@ func files(t *testing.T, patterns ...string) []string {
 }
 
 // storyOf tells of the first replication in which something of a class happened.
-func storyOf(t *testing.T, spec *scenarios.Spec, metric, class string) string {
+func storyOf(t *testing.T, spec *scenario.Spec, metric, class string) string {
 	t.Helper()
 	for n := range within {
 		told, rep, err := models.Follow(t.Context(), spec, models.Options{}, n)

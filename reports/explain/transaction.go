@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // aborted says whether a record was in a transaction that was aborted.
@@ -46,7 +46,7 @@ func (t *teller) transactionTimedOut(r *eventlog.Record) {
 	if producer.CommitEvery >= timeout {
 		t.told.Why = commitsTooRarely("the producer", producer)
 		t.cure(fmt.Sprintf("commit more often than every %s", span(producer.CommitEvery)), "more requests to the transaction coordinator",
-			scenarios.Override{Path: "producers." + producer.Name + ".transactions.every", Value: fmt.Sprintf("%d ms", max(1, timeout.Milliseconds()/2))})
+			scenario.Override{Path: "producers." + producer.Name + ".transactions.every", Value: fmt.Sprintf("%d ms", max(1, timeout.Milliseconds()/2))})
 	} else {
 		t.cluster(t.Batches[r.Batch].Partition, aborted-timeout-t.config().TransactionCheckInterval, aborted, -1)
 	}
@@ -58,15 +58,15 @@ func (t *teller) transactionTimedOut(r *eventlog.Record) {
 }
 
 // commitsTooRarely explains why the transactions of a producer time out.
-func commitsTooRarely(subject string, p *scenarios.Producer) string {
+func commitsTooRarely(subject string, p *scenario.Producer) string {
 	return fmt.Sprintf("%s commits every %s, but the coordinator aborts a transaction after transaction.timeout.ms (%s)",
 		subject, span(p.CommitEvery), span(p.Config.TransactionTimeout))
 }
 
 // whyTransactionsAbort names the first producer or forwarding group whose transactions time out without any fault.
 // It returns "" if there is none.
-func whyTransactionsAbort(spec *scenarios.Spec) string {
-	aborts := func(p *scenarios.Producer, topic int) bool {
+func whyTransactionsAbort(spec *scenario.Spec) string {
+	aborts := func(p *scenario.Producer, topic int) bool {
 		return p.AbortedShare(&spec.Clusters[spec.Topics[topic].Cluster].Config) > 0
 	}
 	for i := range spec.Producers {

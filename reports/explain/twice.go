@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // writtenTwice tells of the first record that stands twice in the log that counts.
@@ -59,7 +59,7 @@ func (t *teller) cureIdempotence(id int32) {
 	}
 	on := producerSetting(producer, "enable.idempotence", true)
 	price := "at most five requests in flight on a connection; an order of batches that one late batch holds up"
-	if producer.Config.Acks == scenarios.AcksAll {
+	if producer.Config.Acks == scenario.AcksAll {
 		t.cure("enable.idempotence=true: the leader knows a batch by its sequence number and does not append it again",
 			price, on)
 		return

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Write writes a telling as text of at most width columns.
@@ -74,7 +74,7 @@ func (w *writer) line(s string) {
 }
 
 // try writes the flags that a reader can give to the same command.
-func (w *writer) try(set []scenarios.Override) {
+func (w *writer) try(set []scenario.Override) {
 	for i, o := range set {
 		first := "    Try:   "
 		if i > 0 {

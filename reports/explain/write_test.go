@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestFlagsCanBePasted: what a shell would take apart stands in quotes.
 func TestFlagsCanBePasted(t *testing.T) {
-	telling := explain.Telling{Cures: []explain.Cure{{Set: []scenarios.Override{
+	telling := explain.Telling{Cures: []explain.Cure{{Set: []scenario.Override{
 		{Path: "producers.app.config.acks", Value: "all"},
 		{Path: "producers.Ann's app.client_options.metadata_min_age", Value: "250 ms"},
 	}}}}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // alert judges alert(NAME) < TIME and alert(NAME) == none. Both speak of every run, as max() does.
@@ -29,7 +29,7 @@ func (j *judgement) alert() answer {
 	}
 	a := result.Alert{Runs: rule.Runs, Faulted: rule.Faulted}
 	if meant := slices.DeleteFunc(named, func(a result.Alert) bool {
-		return a.Blind || slices.ContainsFunc(o.Labels, func(l scenarios.Label) bool { return a.Labels[l.Name] != l.Value })
+		return a.Blind || slices.ContainsFunc(o.Labels, func(l scenario.Label) bool { return a.Labels[l.Name] != l.Value })
 	}); len(meant) > 0 {
 		a = result.Together(meant)
 	}

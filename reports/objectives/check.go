@@ -31,23 +31,23 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Judge judges every objective of spec on set, in their order, stores the
 // verdicts in set.Objectives and returns them.
-func Judge(set *result.Set, spec *scenarios.Spec) []result.ObjectiveResult {
+func Judge(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	set.Objectives = judgeAll(set, spec, spec.Objectives, set.Origin == result.Measured)
 	return set.Objectives
 }
 
 // Expected judges what a scenario's author expects of the model. These are no verdicts for
 // its users, and are not stored. As with measured runs, what holds in every run is enough.
-func Expected(set *result.Set, spec *scenarios.Spec) []result.ObjectiveResult {
+func Expected(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	return judgeAll(set, spec, spec.Expect, true)
 }
 
-func judgeAll(set *result.Set, spec *scenarios.Spec, objectives []scenarios.Objective, few bool) []result.ObjectiveResult {
+func judgeAll(set *result.Set, spec *scenario.Spec, objectives []scenario.Objective, few bool) []result.ObjectiveResult {
 	results := make([]result.ObjectiveResult, 0, len(objectives))
 	reach := reachOf(set, spec)
 	for i := range objectives {
@@ -91,7 +91,7 @@ func judge(j *judgement) result.ObjectiveResult {
 	}
 	j.metric = m
 	unit := m.Unit
-	if o.Aggregate == scenarios.AggregateProbability {
+	if o.Aggregate == scenario.AggregateProbability {
 		unit = "ratio"
 	}
 	if words := j.reach.nothing(o.Metric); words != "" {
@@ -111,19 +111,19 @@ func judge(j *judgement) result.ObjectiveResult {
 // aggregate judges by the runs.
 func (j *judgement) aggregate() answer {
 	switch j.objective.Aggregate {
-	case scenarios.AggregateNone:
+	case scenario.AggregateNone:
 		return j.plain()
-	case scenarios.AggregateMean:
+	case scenario.AggregateMean:
 		return j.mean()
-	case scenarios.AggregateMin:
+	case scenario.AggregateMin:
 		return j.extreme(j.set.Least(j.metric), false)
-	case scenarios.AggregateMax:
+	case scenario.AggregateMax:
 		return j.extreme(j.set.Greatest(j.metric), true)
-	case scenarios.AggregateMedian:
+	case scenario.AggregateMedian:
 		return j.quantile(0.5)
-	case scenarios.AggregateQuantile:
+	case scenario.AggregateQuantile:
 		return j.quantile(j.objective.Quantile)
-	case scenarios.AggregateProbability:
+	case scenario.AggregateProbability:
 		return j.probability()
 	}
 	return answer{words: "nobody knows how to judge this aggregate"}
@@ -137,7 +137,7 @@ type answer struct {
 	needs    int // runs that would settle an inconclusive one; 0: no number is sure to
 }
 
-func (a answer) result(o *scenarios.Objective, unit string) result.ObjectiveResult {
+func (a answer) result(o *scenario.Objective, unit string) result.ObjectiveResult {
 	r := result.ObjectiveResult{
 		Expression: o.Expression,
 		Metric:     o.Metric,
@@ -157,8 +157,8 @@ func (a answer) result(o *scenarios.Objective, unit string) result.ObjectiveResu
 
 // limit is the value that an objective sets to its metric: none where it sets one to
 // a probability.
-func limit(o *scenarios.Objective) float64 {
-	if o.Aggregate == scenarios.AggregateProbability || o.Alert != nil && o.Alert.Never {
+func limit(o *scenario.Objective) float64 {
+	if o.Aggregate == scenario.AggregateProbability || o.Alert != nil && o.Alert.Never {
 		return math.NaN()
 	}
 	return o.Value

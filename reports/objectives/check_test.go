@@ -5,16 +5,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A question is an objective on a set of runs, and its answer.
 type question struct {
 	name      string
-	objective scenarios.Objective
+	objective scenario.Objective
 	runs      []*resulttest.Run
 	verdict   result.Verdict
 	words     string // part of the words
@@ -26,7 +26,7 @@ func ask(t *testing.T, questions []question) {
 		t.Run(q.name, func(t *testing.T) {
 			t.Parallel()
 			set := resulttest.Set(t, resulttest.Header(), q.runs...)
-			spec := &scenarios.Spec{Objectives: []scenarios.Objective{q.objective}}
+			spec := &scenario.Spec{Objectives: []scenario.Objective{q.objective}}
 			got := objectives.Judge(set, spec)[0]
 			if got.Verdict != q.verdict || !strings.Contains(got.Words, q.words) {
 				t.Errorf("%v (observed %v %v): %s\nwant %v: %s", got.Verdict, got.Observed, got.CI95, got.Words, q.verdict, q.words)
@@ -41,31 +41,31 @@ func ask(t *testing.T, questions []question) {
 	}
 }
 
-func plain(metric string, op scenarios.Op, value float64) scenarios.Objective {
-	return scenarios.Objective{Metric: metric, Op: op, Value: value}
+func plain(metric string, op scenario.Op, value float64) scenario.Objective {
+	return scenario.Objective{Metric: metric, Op: op, Value: value}
 }
 
-func aggregate(a scenarios.Aggregate, metric string, op scenarios.Op, value float64) scenarios.Objective {
-	return scenarios.Objective{Aggregate: a, Metric: metric, Op: op, Value: value}
+func aggregate(a scenario.Aggregate, metric string, op scenario.Op, value float64) scenario.Objective {
+	return scenario.Objective{Aggregate: a, Metric: metric, Op: op, Value: value}
 }
 
-func quantile(q float64, metric string, op scenarios.Op, value float64) scenarios.Objective {
-	return scenarios.Objective{Aggregate: scenarios.AggregateQuantile, Quantile: q, Metric: metric, Op: op, Value: value}
+func quantile(q float64, metric string, op scenario.Op, value float64) scenario.Objective {
+	return scenario.Objective{Aggregate: scenario.AggregateQuantile, Quantile: q, Metric: metric, Op: op, Value: value}
 }
 
-func probability(metric string, inner scenarios.Op, innerValue float64, op scenarios.Op, value float64) scenarios.Objective {
-	return scenarios.Objective{
-		Aggregate: scenarios.AggregateProbability, Metric: metric, InnerOp: inner, InnerValue: innerValue, Op: op, Value: value,
+func probability(metric string, inner scenario.Op, innerValue float64, op scenario.Op, value float64) scenario.Objective {
+	return scenario.Objective{
+		Aggregate: scenario.AggregateProbability, Metric: metric, InnerOp: inner, InnerValue: innerValue, Op: op, Value: value,
 	}
 }
 
 const (
-	less      = scenarios.OpLess
-	lessEqual = scenarios.OpLessEqual
-	more      = scenarios.OpGreater
-	moreEqual = scenarios.OpGreaterEqual
-	equal     = scenarios.OpEqual
-	unequal   = scenarios.OpNotEqual
+	less      = scenario.OpLess
+	lessEqual = scenario.OpLessEqual
+	more      = scenario.OpGreater
+	moreEqual = scenario.OpGreaterEqual
+	equal     = scenario.OpEqual
+	unequal   = scenario.OpNotEqual
 )
 
 // each makes a run a value of one metric.
@@ -160,7 +160,7 @@ func TestIdenticalValues(t *testing.T) {
 		{"a gauge of too few", plain("leaderless.time", less, 1), same("leaderless.time", 5, 0), result.Inconclusive, "held in 5 of 5 runs; 6 would settle it"},
 		{"a gauge of enough", plain("leaderless.time", less, 1), same("leaderless.time", 6, 0), result.Pass, "held in 6 of 6 runs"},
 		{"beyond in too few", plain("leaderless.time", less, 1), same("leaderless.time", 5, 2), result.Inconclusive, "the same in 5 runs; 6 would settle it"},
-		{"its mean", aggregate(scenarios.AggregateMean, "leaderless.time", less, 1), same("leaderless.time", 6, 0), result.Pass, "held"},
+		{"its mean", aggregate(scenario.AggregateMean, "leaderless.time", less, 1), same("leaderless.time", 6, 0), result.Pass, "held"},
 	})
 }
 
@@ -179,12 +179,12 @@ func TestNoLossSeenIsJudgedByTheBound(t *testing.T) {
 			"no loss in 20 runs; up to 13.91 % of runs may still lose something; about 7,500 runs would settle it",
 		},
 		{"fewer nines than the bound", plain("durability.acked.nines", less, 2), none, result.Fail, ""},
-		{"the mean of nines", aggregate(scenarios.AggregateMean, "durability.acked.nines", moreEqual, 5), none, result.Inconclusive, "7,500"},
+		{"the mean of nines", aggregate(scenario.AggregateMean, "durability.acked.nines", moreEqual, 5), none, result.Inconclusive, "7,500"},
 		{"the share kept", plain("durability.acked", moreEqual, 0.99), none, result.Pass, ""},
 		{"a greater share kept", plain("durability.acked", moreEqual, 0.99999), none, result.Inconclusive, "about 7,500"},
 		{"the mean loss is not 0", plain("records.lost.acked", less, 1), none, result.Inconclusive, "up to 13.91 % of runs"},
 		{"the mean loss is below", plain("records.lost.acked", less, 140), none, result.Pass, ""},
-		{"the worst run", aggregate(scenarios.AggregateMin, "durability.acked.nines", moreEqual, 3), losing(20, 1000, 400), result.Fail, "missed in 1 of 20 runs"},
+		{"the worst run", aggregate(scenario.AggregateMin, "durability.acked.nines", moreEqual, 3), losing(20, 1000, 400), result.Fail, "missed in 1 of 20 runs"},
 		{"a loss seen: an interval", plain("durability.acked.nines", moreEqual, 1), losing(20, 1000, 400, 300, 500), result.Pass, ""},
 		{"a loss seen: open above", plain("durability.acked.nines", moreEqual, 4), losing(20, 1000, 1), result.Pass, ""},
 	})
@@ -192,7 +192,7 @@ func TestNoLossSeenIsJudgedByTheBound(t *testing.T) {
 
 func TestExtremes(t *testing.T) {
 	t.Parallel()
-	greatest, least := scenarios.AggregateMax, scenarios.AggregateMin
+	greatest, least := scenario.AggregateMax, scenario.AggregateMin
 	ask(t, []question{
 		{"none beyond", aggregate(greatest, "produce.stall", less, 60), same("produce.stall", 20, 12), result.Pass, "held in 20 of 20 runs"},
 		{"one beyond is proof", aggregate(greatest, "fencings", lessEqual, 1), each("fencings", 1, 1, 1, 1, 1, 1, 2), result.Fail, "exceeded in 1 of 7 runs"},
@@ -213,8 +213,8 @@ func TestExtremes(t *testing.T) {
 func TestQuantilesOverRuns(t *testing.T) {
 	t.Parallel()
 	ask(t, []question{
-		{"the median", aggregate(scenarios.AggregateMedian, "produce.stall", less, 10), each("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Pass, ""},
-		{"the median straddles", aggregate(scenarios.AggregateMedian, "produce.stall", less, 5), each("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, "includes 5 s"},
+		{"the median", aggregate(scenario.AggregateMedian, "produce.stall", less, 10), each("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Pass, ""},
+		{"the median straddles", aggregate(scenario.AggregateMedian, "produce.stall", less, 5), each("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, "includes 5 s"},
 		{
 			// 0.99^n ≤ 0.025 from 368 on.
 			"a high quantile of few", quantile(0.99, "produce.stall", less, 60), same("produce.stall", 20, 12), result.Inconclusive,
@@ -233,11 +233,11 @@ func TestDistributions(t *testing.T) {
 	}
 	ask(t, []question{
 		{"no aggregate", plain("produce.latency", less, 1), runs, result.NoData, "ask for mean(), median()"},
-		{"its mean", aggregate(scenarios.AggregateMean, "produce.latency", less, 0.06), runs, result.Pass, ""},
-		{"its median", aggregate(scenarios.AggregateMedian, "produce.latency", less, 0.05), runs, result.Pass, ""},
+		{"its mean", aggregate(scenario.AggregateMean, "produce.latency", less, 0.06), runs, result.Pass, ""},
+		{"its median", aggregate(scenario.AggregateMedian, "produce.latency", less, 0.05), runs, result.Pass, ""},
 		{"its p99", quantile(0.99, "produce.latency", less, 0.1), runs, result.Fail, ""},
-		{"its maximum", aggregate(scenarios.AggregateMax, "produce.latency", less, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
-		{"its minimum", aggregate(scenarios.AggregateMin, "produce.latency", more, 0.02), runs, result.Fail, "missed in at least one run"},
+		{"its maximum", aggregate(scenario.AggregateMax, "produce.latency", less, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
+		{"its minimum", aggregate(scenario.AggregateMin, "produce.latency", more, 0.02), runs, result.Fail, "missed in at least one run"},
 		{"no share of it", probability("produce.latency", less, 1, more, 0.5), runs, result.NoData, "no single value"},
 		{"of few runs", quantile(0.99, "produce.latency", less, 9), runs[:5], result.Inconclusive, "5 runs cannot tell; at least 6 are needed"},
 		{"of none", quantile(0.5, "produce.latency", less, 9), []*resulttest.Run{resulttest.NewRun().Distribution("produce.latency")}, result.NoData, "no run"},
@@ -291,10 +291,10 @@ func TestASetReadBackIsJudgedWithoutItsSketches(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := objectives.Judge(set, &scenarios.Spec{Objectives: []scenarios.Objective{
+	got := objectives.Judge(set, &scenario.Spec{Objectives: []scenario.Objective{
 		plain("produce.stall", less, 10),
-		aggregate(scenarios.AggregateMax, "produce.latency", less, 1),
-		aggregate(scenarios.AggregateMean, "produce.latency", less, 1),
+		aggregate(scenario.AggregateMax, "produce.latency", less, 1),
+		aggregate(scenario.AggregateMean, "produce.latency", less, 1),
 		quantile(0.99, "produce.latency", less, 1),
 		quantile(0.77, "produce.latency", less, 1),
 	}})

@@ -4,25 +4,25 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func nothing() (float64, result.Interval) { return math.NaN(), result.NoInterval() }
 
 // holds reports whether `value op limit`.
-func holds(value float64, op scenarios.Op, limit float64) bool {
+func holds(value float64, op scenario.Op, limit float64) bool {
 	switch op {
-	case scenarios.OpLess:
+	case scenario.OpLess:
 		return value < limit
-	case scenarios.OpLessEqual:
+	case scenario.OpLessEqual:
 		return value <= limit
-	case scenarios.OpGreater:
+	case scenario.OpGreater:
 		return value > limit
-	case scenarios.OpGreaterEqual:
+	case scenario.OpGreaterEqual:
 		return value >= limit
-	case scenarios.OpEqual:
+	case scenario.OpEqual:
 		return value == limit
-	case scenarios.OpNotEqual:
+	case scenario.OpNotEqual:
 		return value != limit
 	}
 	panic("check: a comparison without an operator")
@@ -31,7 +31,7 @@ func holds(value float64, op scenarios.Op, limit float64) bool {
 // within is what can be said of `x op limit` when x lies in the interval: Pass
 // if it holds for all of it, Fail if for none, else Inconclusive. An end that is
 // not known is infinite.
-func within(i result.Interval, op scenarios.Op, limit float64) result.Verdict {
+func within(i result.Interval, op scenario.Op, limit float64) result.Verdict {
 	low, high := i.Low, i.High
 	if math.IsNaN(low) {
 		low = math.Inf(-1)
@@ -41,11 +41,11 @@ func within(i result.Interval, op scenarios.Op, limit float64) result.Verdict {
 	}
 	var all, none bool
 	switch op {
-	case scenarios.OpEqual:
+	case scenario.OpEqual:
 		all, none = low == limit && high == limit, limit < low || limit > high
-	case scenarios.OpNotEqual:
+	case scenario.OpNotEqual:
 		all, none = limit < low || limit > high, low == limit && high == limit
-	case scenarios.OpLess, scenarios.OpLessEqual, scenarios.OpGreater, scenarios.OpGreaterEqual:
+	case scenario.OpLess, scenario.OpLessEqual, scenario.OpGreater, scenario.OpGreaterEqual:
 		// One-sided comparisons are monotone: the ends speak for what is between.
 		atLow, atHigh := holds(low, op, limit), holds(high, op, limit)
 		all, none = atLow && atHigh, !atLow && !atHigh

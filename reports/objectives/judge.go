@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A judgement is one objective and what it speaks of.
@@ -13,7 +13,7 @@ type judgement struct {
 	set       *result.Set
 	reach     *reach
 	metric    *result.Metric
-	objective *scenarios.Objective
+	objective *scenario.Objective
 	few       bool // what holds in every run passes, however few they are
 }
 
@@ -44,11 +44,11 @@ func (j *judgement) only() (float64, bool) {
 	if j.metric.Kind != result.Count {
 		return 0, false
 	}
-	none := o.Op == scenarios.OpLessEqual && o.Value == 0
-	if o.Aggregate == scenarios.AggregateMax {
-		return 0, none || o.Op == scenarios.OpEqual && o.Value == 0 || o.Op == scenarios.OpLess && o.Value <= 1
+	none := o.Op == scenario.OpLessEqual && o.Value == 0
+	if o.Aggregate == scenario.AggregateMax {
+		return 0, none || o.Op == scenario.OpEqual && o.Value == 0 || o.Op == scenario.OpLess && o.Value <= 1
 	}
-	return o.Value, none || o.Op == scenarios.OpEqual
+	return o.Value, none || o.Op == scenario.OpEqual
 }
 
 // mean judges the mean: of a distribution over everything observed, else what a
@@ -130,7 +130,7 @@ func (j *judgement) extreme(e result.Estimate, greatest bool) answer {
 		return answer{verdict: verdict, estimate: e, words: j.seen(e, greatest, verdict)}
 	}
 	switch {
-	case op == scenarios.OpEqual || op == scenarios.OpNotEqual:
+	case op == scenario.OpEqual || op == scenario.OpNotEqual:
 		return j.byInterval(e, result.EnoughToRank)
 	case holds(e.Value, op, limit):
 		return j.held(e, result.EnoughToRank)
@@ -144,7 +144,7 @@ func (j *judgement) extreme(e result.Estimate, greatest bool) answer {
 
 // proven reports whether an observed extreme settles `extreme op limit` for
 // good, and how: the true greatest value is the observed one or more.
-func proven(observed float64, greatest bool, op scenarios.Op, limit float64) (bool, result.Verdict) {
+func proven(observed float64, greatest bool, op scenario.Op, limit float64) (bool, result.Verdict) {
 	possible := result.Interval{Low: observed, High: math.Inf(1)}
 	if !greatest {
 		possible = result.Interval{Low: math.Inf(-1), High: observed}
@@ -162,10 +162,10 @@ func (j *judgement) seen(e result.Estimate, greatest bool, verdict result.Verdic
 			verb = "exceeded"
 		}
 	}
-	if op == scenarios.OpEqual { // what lies on the other side settles nothing
-		op = scenarios.OpGreaterEqual
+	if op == scenario.OpEqual { // what lies on the other side settles nothing
+		op = scenario.OpGreaterEqual
 		if greatest {
-			op = scenarios.OpLessEqual
+			op = scenario.OpLessEqual
 		}
 	}
 	values := j.set.Values(j.metric)

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // never is the number of runs that would settle what none can.
@@ -153,7 +153,7 @@ func (j *judgement) leastFor(e result.Estimate, q float64) int {
 	if within(e.CI95, j.objective.Op, j.objective.Value) != result.Inconclusive {
 		return 0
 	}
-	upper := j.objective.Op == scenarios.OpLess || j.objective.Op == scenarios.OpLessEqual
+	upper := j.objective.Op == scenario.OpLess || j.objective.Op == scenario.OpLessEqual
 	if open := upper && math.IsNaN(e.CI95.High) || !upper && math.IsNaN(e.CI95.Low); !open {
 		return 0
 	}

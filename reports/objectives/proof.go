@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // proof judges what needs no number of runs: where no fault can cost an acknowledged
@@ -18,7 +18,7 @@ func (j *judgement) proof() (answer, bool) {
 		return answer{}, false
 	}
 	o := j.objective
-	if o.Aggregate == scenarios.AggregateProbability {
+	if o.Aggregate == scenario.AggregateProbability {
 		share := 0.0
 		if holds(value, o.InnerOp, o.InnerValue) {
 			share = 1
@@ -64,7 +64,7 @@ func (j *judgement) lossless(labels string) bool {
 // spared reports whether settings keep all that is acknowledged of a part, whatever the scenario breaks.
 func (r *reach) spared(p part) bool {
 	topics := r.topics(p)
-	return !slices.ContainsFunc(r.producers(p), func(x *scenarios.Producer) bool {
+	return !slices.ContainsFunc(r.producers(p), func(x *scenario.Producer) bool {
 		return slices.ContainsFunc(x.Writes(), func(t int) bool { return slices.Contains(topics, t) && !guarantee.Spares(r.spec, x, t) })
 	})
 }

@@ -4,19 +4,19 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A reach is how far records came in the runs of a scenario. Where none came there is
 // nothing to judge: that no record was lost or late says nothing then.
 type reach struct {
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	offered []bool // by producer
 	written []bool // by topic
 	read    []bool // by topic
 }
 
-func reachOf(set *result.Set, spec *scenarios.Spec) reach {
+func reachOf(set *result.Set, spec *scenario.Spec) reach {
 	r := reach{spec: spec, offered: make([]bool, len(spec.Producers)), read: make([]bool, len(spec.Topics))}
 	for i := range spec.Producers {
 		m, found := set.Metric("records.generated{producer=" + spec.Producers[i].Name + "}")
@@ -84,12 +84,12 @@ func (r *reach) topics(p part) []int {
 }
 
 // producers are those of a part that offered records.
-func (r *reach) producers(p part) []*scenarios.Producer {
+func (r *reach) producers(p part) []*scenario.Producer {
 	written := make(map[int]bool)
 	for _, t := range r.topics(p) {
 		written[t] = true
 	}
-	var out []*scenarios.Producer
+	var out []*scenario.Producer
 	for i := range r.spec.Producers {
 		x := &r.spec.Producers[i]
 		if !r.offered[i] || p.producer != "" && p.producer != x.Name {
@@ -141,7 +141,7 @@ func (r *reach) unseen(base string, p part) string {
 	}
 	producers := r.producers(p)
 	for _, x := range producers {
-		if x.Config.Acks != scenarios.AcksNone {
+		if x.Config.Acks != scenario.AcksNone {
 			return ""
 		}
 	}

@@ -6,26 +6,26 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // shop has a producer for orders, whose readers are billing, and one for views, which nobody
 // reads. Nobody writes to invoices, which billing-2 reads.
-func shop(acks scenarios.Acks, faults ...scenarios.Fault) *scenarios.Spec {
-	topic := func(name string) scenarios.Topic {
-		return scenarios.Topic{Name: name, ReplicationFactor: 3, Config: scenarios.TopicConfig{MinInsyncReplicas: 2}}
+func shop(acks scenario.Acks, faults ...scenario.Fault) *scenario.Spec {
+	topic := func(name string) scenario.Topic {
+		return scenario.Topic{Name: name, ReplicationFactor: 3, Config: scenario.TopicConfig{MinInsyncReplicas: 2}}
 	}
-	writes := func(name string, topic int) scenarios.Producer {
-		return scenarios.Producer{Name: name, Topic: topic, Config: scenarios.ProducerConfig{Acks: acks}}
+	writes := func(name string, topic int) scenario.Producer {
+		return scenario.Producer{Name: name, Topic: topic, Config: scenario.ProducerConfig{Acks: acks}}
 	}
-	return &scenarios.Spec{
-		Clusters:  []scenarios.Cluster{{Brokers: make([]scenarios.Broker, 3), ELR: true}},
-		Topics:    []scenarios.Topic{topic("orders"), topic("views"), topic("invoices")},
-		Producers: []scenarios.Producer{writes("checkout", 0), writes("web", 1)},
-		Groups:    []scenarios.Group{{Name: "billing", Topics: []int{0}}, {Name: "billing-2", Topics: []int{2}}},
+	return &scenario.Spec{
+		Clusters:  []scenario.Cluster{{Brokers: make([]scenario.Broker, 3), ELR: true}},
+		Topics:    []scenario.Topic{topic("orders"), topic("views"), topic("invoices")},
+		Producers: []scenario.Producer{writes("checkout", 0), writes("web", 1)},
+		Groups:    []scenario.Group{{Name: "billing", Topics: []int{0}}, {Name: "billing-2", Topics: []int{2}}},
 		Faults:    faults,
 	}
 }
@@ -50,7 +50,7 @@ func sales(n int, checkout, web, bound float64) []*resulttest.Run {
 }
 
 // judged are the verdicts of objectives on runs of a scenario.
-func judged(t *testing.T, origin result.Origin, spec *scenarios.Spec, runs []*resulttest.Run, list ...scenarios.Objective) []result.ObjectiveResult {
+func judged(t *testing.T, origin result.Origin, spec *scenario.Spec, runs []*resulttest.Run, list ...scenario.Objective) []result.ObjectiveResult {
 	t.Helper()
 	h := resulttest.Header()
 	h.Origin = origin
@@ -60,11 +60,11 @@ func judged(t *testing.T, origin result.Origin, spec *scenarios.Spec, runs []*re
 
 func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
 	t.Parallel()
-	greatest := scenarios.AggregateMax
+	greatest := scenario.AggregateMax
 	for _, c := range []struct {
 		name          string
 		checkout, web float64
-		objective     scenarios.Objective
+		objective     scenario.Objective
 		words         string // "": there is something to judge
 	}{
 		{"both write", 9, 9, plain("records.lost.acked", equal, 0), ""},
@@ -82,7 +82,7 @@ func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
 		{"all groups, and none reads", 0, 9, aggregate(greatest, "lag.time", less, 1), "no record was written that a group reads"},
 		{"what nobody reads is not deleted too early", 9, 9, plain("records.lost.retention{topic=views}", equal, 0), "no record was written that a group reads"},
 	} {
-		got := judged(t, result.Simulated, shop(scenarios.AcksAll), sales(30, c.checkout, c.web, 5), c.objective)[0]
+		got := judged(t, result.Simulated, shop(scenario.AcksAll), sales(30, c.checkout, c.web, 5), c.objective)[0]
 		if (got.Verdict == result.NoData) != (c.words != "") || !strings.Contains(got.Words, c.words) {
 			t.Errorf("%s: %v: %s; want %q", c.name, got.Verdict, got.Words, c.words)
 		}
@@ -92,15 +92,15 @@ func TestWithoutRecordsThereIsNoVerdict(t *testing.T) {
 // A loss that is never acknowledged is not seen by counting acknowledged ones.
 func TestAcksNoneLosesUnseen(t *testing.T) {
 	t.Parallel()
-	spec := shop(scenarios.AcksNone)
-	list := []scenarios.Objective{
+	spec := shop(scenario.AcksNone)
+	list := []scenario.Objective{
 		plain("records.lost.acked", equal, 0), plain("records.lost.acked{topic=orders}", equal, 0), plain("records.lost.unconfirmed", equal, 0),
 	}
 	got := judged(t, result.Simulated, spec, sales(30, 9, 9, 0), list...)
 	if got[0].Verdict != result.NoData || got[1].Verdict != result.NoData || got[2].Verdict != result.Pass || !strings.Contains(got[0].Words, "records.lost.unconfirmed") {
 		t.Errorf("%+v", got)
 	}
-	spec.Producers[0].Config.Acks = scenarios.AcksAll
+	spec.Producers[0].Config.Acks = scenario.AcksAll
 	if got := judged(t, result.Simulated, spec, sales(30, 9, 9, 0), list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
 		t.Errorf("one producer asks for acknowledgements: %+v", got)
 	}
@@ -109,30 +109,30 @@ func TestAcksNoneLosesUnseen(t *testing.T) {
 // What a closed form rules out needs no number of runs, if it does not depend on luck.
 func TestProof(t *testing.T) {
 	t.Parallel()
-	crash := scenarios.Fault{Kind: scenarios.BrokerCrash, At: time.Second}
-	machine := scenarios.Fault{Kind: scenarios.MachineLoss, At: time.Second}
-	all := scenarios.Fault{Kind: scenarios.BrokerCrash, Target: scenarios.Target{Kind: scenarios.TargetEach}}
-	reader := scenarios.Fault{Kind: scenarios.ConsumerCrash}
-	impatient := shop(scenarios.AcksAll, crash)
-	impatient.Producers[0].Client = scenarios.FranzGo
-	impatient.Producers[0].Config = scenarios.ProducerConfig{Acks: scenarios.AcksAll, Idempotence: true, DeliveryTimeout: time.Second, Retries: math.MaxInt32}
+	crash := scenario.Fault{Kind: scenario.BrokerCrash, At: time.Second}
+	machine := scenario.Fault{Kind: scenario.MachineLoss, At: time.Second}
+	all := scenario.Fault{Kind: scenario.BrokerCrash, Target: scenario.Target{Kind: scenario.TargetEach}}
+	reader := scenario.Fault{Kind: scenario.ConsumerCrash}
+	impatient := shop(scenario.AcksAll, crash)
+	impatient.Producers[0].Client = scenario.FranzGo
+	impatient.Producers[0].Config = scenario.ProducerConfig{Acks: scenario.AcksAll, Idempotence: true, DeliveryTimeout: time.Second, Retries: math.MaxInt32}
 	for _, c := range []struct {
 		name   string
-		spec   *scenarios.Spec
+		spec   *scenario.Spec
 		bound  float64
 		proven bool
 	}{
 		{"franz-go gives records up", impatient, 0, false},
-		{"nothing breaks", shop(scenarios.AcksLeader), 0, true},
-		{"a reader dies", shop(scenarios.AcksLeader, reader), 0, true},
-		{"acks=all, and a leader dies", shop(scenarios.AcksAll, crash), 0, true},
-		{"a machine is lost", shop(scenarios.AcksAll, machine), 0, true},
-		{"two brokers die, and a third copy is left", shop(scenarios.AcksAll, crash, crash), 0, true},
-		{"two machines are lost", shop(scenarios.AcksAll, machine, machine), 0, false},
-		{"all brokers die", shop(scenarios.AcksAll, all), 0, false},
+		{"nothing breaks", shop(scenario.AcksLeader), 0, true},
+		{"a reader dies", shop(scenario.AcksLeader, reader), 0, true},
+		{"acks=all, and a leader dies", shop(scenario.AcksAll, crash), 0, true},
+		{"a machine is lost", shop(scenario.AcksAll, machine), 0, true},
+		{"two brokers die, and a third copy is left", shop(scenario.AcksAll, crash, crash), 0, true},
+		{"two machines are lost", shop(scenario.AcksAll, machine, machine), 0, false},
+		{"all brokers die", shop(scenario.AcksAll, all), 0, false},
 		// The controller may elect another leader in the next run.
-		{"acks=1, and nobody was elected", shop(scenarios.AcksLeader, crash), 0, false},
-		{"a loss is possible", shop(scenarios.AcksAll, crash), 1, false},
+		{"acks=1, and nobody was elected", shop(scenario.AcksLeader, crash), 0, false},
+		{"a loss is possible", shop(scenario.AcksAll, crash), 1, false},
 	} {
 		got := judged(t, result.Simulated, c.spec, sales(2, 9, 9, c.bound),
 			plain("records.lost.acked{topic=orders}", equal, 0),
@@ -156,14 +156,14 @@ func TestProof(t *testing.T) {
 // Needs says how many runs to do.
 func TestRunsThatWouldSettleIt(t *testing.T) {
 	t.Parallel()
-	list := []scenarios.Objective{
+	list := []scenario.Objective{
 		plain("fencings", equal, 1),
-		aggregate(scenarios.AggregateMax, "fencings", less, 5),
+		aggregate(scenario.AggregateMax, "fencings", less, 5),
 		probability("fencings", more, 1, less, 0.05), // 0.975 = 0.95^72
 		probability("fencings", more, 1, lessEqual, 0),
 		plain("fencings", equal, 2),
 	}
-	spec := &scenarios.Spec{Objectives: list, Expect: list[:2]}
+	spec := &scenario.Spec{Objectives: list, Expect: list[:2]}
 	few := resulttest.Set(t, resulttest.Header(), same("fencings", 5, 1)...)
 	for i, want := range []int{29, 6, 72, 0, 0} {
 		if got := objectives.Judge(few, spec)[i]; got.Needs != want {
@@ -172,7 +172,7 @@ func TestRunsThatWouldSettleIt(t *testing.T) {
 	}
 	// Where every other run has nothing to observe it takes twice as many.
 	gaps := resulttest.Set(t, resulttest.Header(), each("lag.drain", 1, math.NaN(), 1, math.NaN())...)
-	if got := objectives.Judge(gaps, &scenarios.Spec{Objectives: []scenarios.Objective{aggregate(scenarios.AggregateMax, "lag.drain", less, 5)}})[0]; got.Needs != 12 {
+	if got := objectives.Judge(gaps, &scenario.Spec{Objectives: []scenario.Objective{aggregate(scenario.AggregateMax, "lag.drain", less, 5)}})[0]; got.Needs != 12 {
 		t.Errorf("%d runs for 6 that drain, want 12: %s", got.Needs, got.Words)
 	}
 	// With as many as were needed nothing more is.
@@ -188,7 +188,7 @@ func TestRunsThatWouldSettleIt(t *testing.T) {
 			}
 		}
 	}
-	if got := objectives.ExitCode(objectives.Judge(few, &scenarios.Spec{Objectives: list[:2]})); got != 0 {
+	if got := objectives.ExitCode(objectives.Judge(few, &scenario.Spec{Objectives: list[:2]})); got != 0 {
 		t.Errorf("a measurement that held ends with %d", got)
 	}
 	if math.IsNaN(few.Objectives[0].Observed) {
@@ -201,7 +201,7 @@ func TestRunsThatWouldSettleIt(t *testing.T) {
 func TestOverloadedBrokers(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		objective scenarios.Objective
+		objective scenario.Objective
 		want      result.Verdict
 	}{
 		{plain("records.lost.buffer", equal, 0), result.NoData},
@@ -217,7 +217,7 @@ func TestOverloadedBrokers(t *testing.T) {
 		}
 		set := resulttest.Set(t, resulttest.Header(), runs...)
 		set.Warnings = []string{result.OverloadWarning(3, "disk")}
-		if got := objectives.Judge(set, &scenarios.Spec{Objectives: []scenarios.Objective{c.objective}})[0]; got.Verdict != c.want {
+		if got := objectives.Judge(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]; got.Verdict != c.want {
 			t.Errorf("%s: %v, want %v: %s", c.objective.Metric, got.Verdict, c.want, got.Words)
 		}
 	}

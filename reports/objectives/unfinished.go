@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const underReplicatedTime = "under_replicated.time"
@@ -17,10 +17,10 @@ func (j *judgement) withUnfinished(a answer) answer {
 	if u.Runs == 0 {
 		return a
 	}
-	plain := o.Aggregate != scenarios.AggregateProbability
-	upper := plain && (o.Op == scenarios.OpLess || o.Op == scenarios.OpLessEqual)
-	lower := plain && (o.Op == scenarios.OpGreater || o.Op == scenarios.OpGreaterEqual)
-	decides := o.Aggregate == scenarios.AggregateMax || u.Runs == j.set.Replications && j.metric.Kind != result.Distribution
+	plain := o.Aggregate != scenario.AggregateProbability
+	upper := plain && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
+	lower := plain && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
+	decides := o.Aggregate == scenario.AggregateMax || u.Runs == j.set.Replications && j.metric.Kind != result.Distribution
 	words := fmt.Sprintf("unfinished after %s in %d of %s", j.quantity(u.AtLeast), u.Runs, result.Counted(j.set.Replications, "run"))
 	if strings.HasPrefix(j.metric.Name, underReplicatedTime) { // a sum over partitions, not the time since one event
 		words = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s", j.quantity(u.AtLeast), u.Runs, result.Counted(j.set.Replications, "run"))

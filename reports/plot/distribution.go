@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // points is a length in points.
@@ -171,7 +171,7 @@ func (d *distribution) figure(set *result.Set, m *result.Metric) *Figure {
 // meaning is the catalogue's of a metric.
 func meaning(name string) string {
 	base, _ := result.SplitName(name)
-	known, _ := scenarios.MetricByName(base)
+	known, _ := scenario.MetricByName(base)
 	return known.Meaning
 }
 

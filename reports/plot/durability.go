@@ -7,9 +7,9 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Durability draws how durable years are with one value after another, and what that costs: latency, time
@@ -103,7 +103,7 @@ func scales() []scale {
 		{title: "p99 latency", unit: "s", less: true, of: func(r *vary.Run) weighed { return exactly(r.Set.Years.Latency.P99) }},
 		{title: "writes wait", unit: "s", less: true, of: func(r *vary.Run) weighed {
 			m, _ := r.Set.Metric("produce.availability")
-			year := scenarios.Year.Seconds()
+			year := scenario.Year.Seconds()
 			return weighed{(1 - m.Mean) * year, result.Interval{Low: (1 - m.CI95.High) * year, High: (1 - m.CI95.Low) * year}}
 		}},
 		{title: "USD per month", less: true, of: func(r *vary.Run) weighed { return exactly(r.Price) }},

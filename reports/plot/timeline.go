@@ -13,7 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TimeLines draws every series that both sides have: the predicted mean with the
@@ -107,7 +107,7 @@ func greatest(values []float64) float64 {
 // rate, and what is no metric counts partitions.
 func seriesUnit(name string) string {
 	base, _ := result.SplitName(name)
-	known, found := scenarios.MetricByName(base)
+	known, found := scenario.MetricByName(base)
 	switch {
 	case !found:
 		return "partitions"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // OpenMetrics writes a result's time lines and final figures as OpenMetrics text
@@ -251,13 +251,13 @@ func (e *exposition) timestamp(at time.Duration) string {
 }
 
 // kindOf is the type of a family of the catalogue's metric.
-func kindOf(m scenarios.Metric) string {
+func kindOf(m scenario.Metric) string {
 	switch m.Kind {
-	case scenarios.Count:
+	case scenario.Count:
 		return "counter"
-	case scenarios.DistributionKind:
+	case scenario.DistributionKind:
 		return "summary"
-	case scenarios.Ratio, scenarios.Gauge:
+	case scenario.Ratio, scenario.Gauge:
 	}
 	return "gauge"
 }

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An exposed metric is how a name of ours is exposed to Prometheus.
@@ -22,9 +22,9 @@ type exposed struct {
 // as kafkasim_… for a time line or a count, and as kafkasim_result_… for another
 // figure of the whole run, which has but one value.
 func exposedAs(base, labels string, line bool) exposed {
-	known, listed := scenarios.MetricByName(base)
+	known, listed := scenario.MetricByName(base)
 	if line {
-		known, listed = scenarios.TimeLine(base)
+		known, listed = scenario.TimeLine(base)
 	}
 	x := exposed{family: "kafkasim_" + exposedName(base), kind: "gauge", help: "The time line " + base + "."}
 	if listed {

@@ -11,11 +11,11 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -67,14 +67,14 @@ func crash(t *testing.T) *result.Set {
 		runs = append(runs, r)
 	}
 	set := resulttest.Set(t, resulttest.Header(), runs...)
-	objectives.Judge(set, &scenarios.Spec{Objectives: []scenarios.Objective{
-		{Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Op: scenarios.OpGreaterEqual, Value: 5},
-		{Expression: "p99(produce.latency) < 50 ms", Aggregate: scenarios.AggregateQuantile, Quantile: 0.99, Metric: "produce.latency", Op: scenarios.OpLess, Value: 0.05},
-		{Expression: "max(produce.stall) < 60 s", Aggregate: scenarios.AggregateMax, Metric: "produce.stall", Op: scenarios.OpLess, Value: 60},
-		{Expression: "P(records.lost.acked > 0) <= 1e-6", Aggregate: scenarios.AggregateProbability, Metric: "records.lost.acked", InnerOp: scenarios.OpGreater, Op: scenarios.OpLessEqual, Value: 1e-6},
-		{Expression: "elections.clean == 4", Metric: "elections.clean", Op: scenarios.OpEqual, Value: 4},
-		{Expression: "records.duplicated.consumed < 150", Metric: "records.duplicated.consumed", Op: scenarios.OpLess, Value: 150},
-		{Expression: "max(rebalance.pause) < 5 s", Aggregate: scenarios.AggregateMax, Metric: "rebalance.pause", Op: scenarios.OpLess, Value: 5},
+	objectives.Judge(set, &scenario.Spec{Objectives: []scenario.Objective{
+		{Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: 5},
+		{Expression: "p99(produce.latency) < 50 ms", Aggregate: scenario.AggregateQuantile, Quantile: 0.99, Metric: "produce.latency", Op: scenario.OpLess, Value: 0.05},
+		{Expression: "max(produce.stall) < 60 s", Aggregate: scenario.AggregateMax, Metric: "produce.stall", Op: scenario.OpLess, Value: 60},
+		{Expression: "P(records.lost.acked > 0) <= 1e-6", Aggregate: scenario.AggregateProbability, Metric: "records.lost.acked", InnerOp: scenario.OpGreater, Op: scenario.OpLessEqual, Value: 1e-6},
+		{Expression: "elections.clean == 4", Metric: "elections.clean", Op: scenario.OpEqual, Value: 4},
+		{Expression: "records.duplicated.consumed < 150", Metric: "records.duplicated.consumed", Op: scenario.OpLess, Value: 150},
+		{Expression: "max(rebalance.pause) < 5 s", Aggregate: scenario.AggregateMax, Metric: "rebalance.pause", Op: scenario.OpLess, Value: 5},
 	}})
 	return set
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // ledger writes the counts of records: what was offered and every end of it.
@@ -145,7 +145,7 @@ func quantile(m *result.Metric, q float64) string {
 // order of the catalogue.
 func (p *page) bases() []string {
 	var out []string
-	for _, known := range scenarios.Metrics() {
+	for _, known := range scenario.Metrics() {
 		if _, found := p.set.Metric(known.Name); found || len(p.set.Labelled(known.Name)) > 0 {
 			out = append(out, known.Name)
 		}

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -33,7 +33,7 @@ func yearsInWords(set *result.Set) []statement {
 		all = append(all, statement{"Unheard", unheard, unsure})
 	}
 	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
-		waits := func(available float64) float64 { return (1 - available) * set.Years.Span * scenarios.Year.Seconds() }
+		waits := func(available float64) float64 { return (1 - available) * set.Years.Span * scenario.Year.Seconds() }
 		all = append(all, statement{lead: "Writes", words: fmt.Sprintf("an average partition accepts none for %s (%s)",
 			result.Quantity(waits(m.Mean), "s"), result.QuantityInterval(result.Interval{Low: waits(m.CI95.High), High: waits(m.CI95.Low)}, "s"))})
 	}

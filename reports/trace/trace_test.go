@@ -11,6 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A traced is an event as a viewer reads it.
@@ -34,9 +36,9 @@ func follow(t *testing.T, name string, sets ...string) *eventlog.Story {
 	if !found {
 		t.Fatalf("no scenario %s", name)
 	}
-	overrides := make([]scenarios.Override, 0, len(sets))
+	overrides := make([]scenario.Override, 0, len(sets))
 	for _, set := range sets {
-		o, err := scenarios.ParseOverride(set)
+		o, err := parse.ParseOverride(set)
 		if err != nil {
 			t.Fatal(err)
 		}

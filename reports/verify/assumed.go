@@ -6,7 +6,7 @@ import (
 )
 
 // assumed says what was predicted with, where something else was measured.
-func assumed(all []*scenario) []string {
+func assumed(all []*comparedScenario) []string {
 	var out []string
 	for _, s := range all {
 		words := assumption(s.in.Predicted[0].About.Overrides, s.in.Measured.About.Overrides)

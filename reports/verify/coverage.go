@@ -58,7 +58,7 @@ func (n null) leastCovered(values int, level float64) int {
 // leave out a share of the values: of all of them, and of each metric's. Each draw
 // lets as many replications of one Set as there are repetitions stand for the
 // measurement.
-func (s *scenario) nulls(out float64, resamples int, seed uint64) (all null, byMetric map[string]null) {
+func (s *comparedScenario) nulls(out float64, resamples int, seed uint64) (all null, byMetric map[string]null) {
 	all, byMetric = newNull(out, resamples), map[string]null{}
 	var counted []*row
 	for _, r := range s.rows {
@@ -86,7 +86,7 @@ func (s *scenario) nulls(out float64, resamples int, seed uint64) (all null, byM
 }
 
 // chooseSet draws one of the predicted Sets, each with the weight of its replications.
-func (s *scenario) chooseSet(stream *rng.Stream) int {
+func (s *comparedScenario) chooseSet(stream *rng.Stream) int {
 	at := stream.IntN(s.in.replications())
 	for i, p := range s.in.Predicted {
 		if at < p.Replications {

@@ -21,7 +21,7 @@
 // # What counts
 //
 // Every metric that both sides observed has rows. Those count towards the verdict
-// that a user relies on (scenarios.Metric.Bet), that are not the same number as
+// that a user relies on (scenario.Metric.Bet), that are not the same number as
 // an earlier row in every sample of both sides (one topic's label and the total;
 // the p50 and the max of partitions that fail over together, within 1 %), and
 // that could have come out otherwise: where

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A judgement is all scenarios together.
 type judgement struct {
-	scenarios []*scenario
+	scenarios []*comparedScenario
 	pooled    null
 	metrics   map[string]null
 }
@@ -29,7 +29,7 @@ func (j *judgement) verification(resamples int) *Verification {
 			continue
 		}
 		j.pooled.add(s.law)
-		for _, known := range scenarios.Metrics() {
+		for _, known := range scenario.Metrics() {
 			if law, observed := s.byMetric[known.Name]; observed {
 				if _, there := j.metrics[known.Name]; !there {
 					j.metrics[known.Name] = newNull(alpha, resamples)
@@ -42,7 +42,7 @@ func (j *judgement) verification(resamples int) *Verification {
 	v.Pooled = summarize(counted(j.scenarios, every), j.pooled, pooledLevel)
 	v.Pooled.Undisturbed = undisturbed(j.scenarios)
 	v.Goals = goals(&v.Pooled)
-	for _, known := range scenarios.Metrics() {
+	for _, known := range scenario.Metrics() {
 		if law, observed := j.metrics[known.Name]; observed {
 			rows := counted(j.scenarios, func(r *row) bool { return r.base == known.Name })
 			v.Metrics = append(v.Metrics, MetricSummary{known.Name, summarize(rows, law, pooledLevel)})
@@ -131,7 +131,7 @@ func (j *judgement) judgeScenarios() []Scenario {
 }
 
 // result is the scenario without its verdict.
-func (s *scenario) result() Scenario {
+func (s *comparedScenario) result() Scenario {
 	measured, predicted := s.in.Measured, s.in.Predicted
 	o := Scenario{
 		Name: measured.Scenario, SpecSHA256: measured.SpecSHA256, Verdict: NoData, AdjustedP: result.NoFigure(),
@@ -142,7 +142,7 @@ func (s *scenario) result() Scenario {
 	for _, r := range s.rows {
 		o.Rows = append(o.Rows, r.Row)
 	}
-	alone := []*scenario{s}
+	alone := []*comparedScenario{s}
 	o.Summary = summarize(counted(alone, every), s.law, pooledLevel)
 	o.Summary.Undisturbed = undisturbed(alone)
 	for _, set := range append([]*result.Set{measured}, predicted...) {

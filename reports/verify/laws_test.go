@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -41,7 +41,7 @@ func setOf(t *testing.T, origin result.Origin, seed uint64, n int, values map[st
 	s := &result.Set{Header: result.Header{Origin: origin, Plane: "test", Scenario: "scenario", SpecSHA256: "abc", Seed: seed}, Replications: n}
 	for name, columnValues := range values {
 		base, _ := result.SplitName(name)
-		known, found := scenarios.MetricByName(base)
+		known, found := scenario.MetricByName(base)
 		if !found {
 			t.Fatalf("no metric %s", name)
 		}

@@ -10,7 +10,7 @@ import (
 // lossRows hold the share of repetitions in which acknowledged records were lost
 // against that of replications. They are informational: records.lost.acked
 // counts.
-func (s *scenario) lossRows() []*row {
+func (s *comparedScenario) lossRows() []*row {
 	var rows []*row
 	for _, name := range names(s.in, lossProbability) {
 		if missing(s.in, name, "value") != "" {

@@ -129,7 +129,7 @@ func TestMissesAreFivePercent(t *testing.T) {
 		}),
 	}
 	s := newScenario(&in, 20_000)
-	if n := len(counted([]*scenario{s}, every)); n != 4 {
+	if n := len(counted([]*comparedScenario{s}, every)); n != 4 {
 		t.Fatalf("%d rows count, want 4", n)
 	}
 	mean, squares := 0.0, 0.0

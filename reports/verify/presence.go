@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // presence says of which metrics one side had something to observe far more
@@ -13,10 +13,10 @@ import (
 // among them.
 func presence(in *Input) []string {
 	var out []string
-	for _, known := range scenarios.Metrics() {
+	for _, known := range scenario.Metrics() {
 		column := columns(known.Kind)[0]
 		measured, found := in.Measured.Metric(known.Name)
-		if !found || known.Weight == scenarios.Aside {
+		if !found || known.Weight == scenario.Aside {
 			continue
 		}
 		k, m, n := 0, 0, in.Measured.Replications

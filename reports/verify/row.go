@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -37,8 +37,8 @@ const lossProbability = "loss.probability"
 func gather(in *Input) ([]*row, []Absence) {
 	var rows []*row
 	var absent []Absence
-	for _, known := range scenarios.Metrics() {
-		if known.Weight == scenarios.Aside {
+	for _, known := range scenario.Metrics() {
+		if known.Weight == scenario.Aside {
 			continue
 		}
 		for _, name := range names(in, known.Name) {
@@ -101,7 +101,7 @@ func samples(set *result.Set, name, column string) []float64 {
 	return values
 }
 
-func newRow(in *Input, known scenarios.Metric, name, column string) *row {
+func newRow(in *Input, known scenario.Metric, name, column string) *row {
 	r := &row{
 		base: known.Name, measured: samples(in.Measured, name, column),
 		Row: Row{Metric: name, Column: column, Unit: known.Unit, Kind: known.Kind.String(), Verdict: NoData},
@@ -218,10 +218,10 @@ func sameValues(a, b []float64, tolerance float64) bool {
 }
 
 // place decides whether the row counts, given those before it that do, and why not.
-func (r *row) place(before []*row, known scenarios.Metric) {
+func (r *row) place(before []*row, known scenario.Metric) {
 	twin := slices.IndexFunc(before, r.same)
 	switch {
-	case known.Weight != scenarios.Judged:
+	case known.Weight != scenario.Judged:
 		r.Reason = "informational"
 	case r.Observed < leastSamples:
 		r.Reason = "too few runs observed it"

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -48,13 +48,13 @@ func asGate(inputs []Input, covered float64, resamples int) (*Verification, erro
 }
 
 func compareWith(inputs []Input, resamples int) (*judgement, error) {
-	var all []*scenario
+	var all []*comparedScenario
 	for i := range inputs {
 		in := &inputs[i]
 		if err := in.check(); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(all, func(s *scenario) bool { return s.in.Measured.Scenario == in.Measured.Scenario }) {
+		if slices.ContainsFunc(all, func(s *comparedScenario) bool { return s.in.Measured.Scenario == in.Measured.Scenario }) {
 			return nil, fmt.Errorf("the scenario %s is here twice", in.Measured.Scenario)
 		}
 		all = append(all, newScenario(in, resamples))
@@ -62,8 +62,8 @@ func compareWith(inputs []Input, resamples int) (*judgement, error) {
 	return &judgement{scenarios: all, pooled: newNull(alpha, resamples), metrics: map[string]null{}}, nil
 }
 
-// A scenario is one input while it is being compared.
-type scenario struct {
+// A comparedScenario is one input while it is being compared.
+type comparedScenario struct {
 	in       *Input
 	rows     []*row
 	absent   []Absence
@@ -71,8 +71,8 @@ type scenario struct {
 	byMetric map[string]null
 }
 
-func newScenario(in *Input, resamples int) *scenario {
-	s := &scenario{in: in}
+func newScenario(in *Input, resamples int) *comparedScenario {
+	s := &comparedScenario{in: in}
 	s.rows, s.absent = gather(in)
 	seed := in.Predicted[0].Seed
 	var counted []*row
@@ -81,7 +81,7 @@ func newScenario(in *Input, resamples int) *scenario {
 		r.predict()
 		r.score()
 		r.test()
-		known, _ := scenarios.MetricByName(r.base)
+		known, _ := scenario.MetricByName(r.base)
 		r.place(counted, known)
 		if r.Counted {
 			counted = append(counted, r)
@@ -93,13 +93,13 @@ func newScenario(in *Input, resamples int) *scenario {
 }
 
 // enough reports whether there are repetitions and replications to judge by.
-func (s *scenario) enough() bool {
+func (s *comparedScenario) enough() bool {
 	return s.in.Measured.Replications >= leastRepetitions &&
 		slices.ContainsFunc(s.rows, func(r *row) bool { return r.Counted })
 }
 
 // counted are the rows that count, of those scenarios that can be judged.
-func counted(all []*scenario, which func(*row) bool) []*row {
+func counted(all []*comparedScenario, which func(*row) bool) []*row {
 	var rows []*row
 	for _, s := range all {
 		if !s.enough() {
@@ -156,11 +156,11 @@ func finiteMedian(values []float64) result.Figure {
 }
 
 // undisturbed is the coverage without disturbed repetitions, nil if none is.
-func undisturbed(all []*scenario) *Share {
+func undisturbed(all []*comparedScenario) *Share {
 	var share Share
 	disturbed := false
 	for _, s := range all {
-		for _, r := range counted([]*scenario{s}, every) {
+		for _, r := range counted([]*comparedScenario{s}, every) {
 			disturbed = disturbed || len(s.in.Disturbed) > 0
 			share.add(r, s.in.Disturbed)
 		}

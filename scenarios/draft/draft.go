@@ -9,7 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -30,7 +31,7 @@ type settingsFile struct {
 
 // Of is a scenario of the cluster that a file describes, and what keeps it from running: path is how it names the
 // file, target where it will stand, and read reads what it names.
-func Of(path, target string, source []byte, read scenarios.ReadFile) ([]byte, []scenarios.Problem) {
+func Of(path, target string, source []byte, read parse.ReadFile) ([]byte, []scenario.Problem) {
 	f := settingsFile{path: path, manifest: IsManifest(source), copies: 3}
 	if f.manifest {
 		f.hasTopics = regexp.MustCompile(`\bkind["']?\s*:\s*["']?KafkaTopic\b`).Match(yamltree.Plain(source))
@@ -39,7 +40,7 @@ func Of(path, target string, source []byte, read scenarios.ReadFile) ([]byte, []
 	}
 	for {
 		text := f.scenario()
-		spec, problems := scenarios.ParseFiles(target, text, nil, read)
+		spec, problems := parse.Scenario(target, text, parse.Options{ReadFile: read})
 		switch {
 		case len(problems) > 0 && !f.learn(problems, text):
 			return text, problems
@@ -48,7 +49,7 @@ func Of(path, target string, source []byte, read scenarios.ReadFile) ([]byte, []
 			for i := range spec.Topics {
 				f.topics = append(f.topics, spec.Topics[i].Name)
 			}
-		case f.racks == 0 && slices.ContainsFunc(spec.Warnings, func(p scenarios.Problem) bool { return strings.Contains(p.Message, "write racks: 3") }):
+		case f.racks == 0 && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "write racks: 3") }):
 			f.racks = min(3, len(spec.Clusters[0].Brokers))
 		default:
 			return text, nil
@@ -57,7 +58,7 @@ func Of(path, target string, source []byte, read scenarios.ReadFile) ([]byte, []
 }
 
 // learn takes from problems what a scenario has to say beside the file; false if that is nothing new.
-func (f *settingsFile) learn(problems []scenarios.Problem, text []byte) (learned bool) {
+func (f *settingsFile) learn(problems []scenario.Problem, text []byte) (learned bool) {
 	topics := bytes.Count(text[:max(0, bytes.Index(text, []byte("\ntopics:")))], []byte("\n")) + 2 // their line
 	for _, p := range problems {
 		without := &f.without

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -16,7 +16,7 @@ import (
 // machines counts from a message, so none of them notices, and hours without a rebalance
 // cost nothing. Whoever tells it of something calls wake first.
 type Crew struct {
-	config  *scenarios.Group
+	config  *scenario.Group
 	link    time.Duration // a message's way, with its handling
 	agenda  agenda
 	slept   time.Duration // by which the day is ahead of the agenda's clock
@@ -97,7 +97,7 @@ const (
 )
 
 // New returns a group whose members have not started yet.
-func New(config *scenarios.Group, cluster *scenarios.Cluster, topics []groups.TopicPartitions, link time.Duration) *Crew {
+func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.TopicPartitions, link time.Duration) *Crew {
 	c := &Crew{config: config, link: link, agenda: newAgenda(), group: groups.NewGroup(groups.GroupOf(config, cluster, topics))}
 	c.Members = make([]Member, config.MostMembers())
 	for i := range c.Members {
@@ -244,7 +244,7 @@ func (c *Crew) Start(i int32) {
 func (c *Crew) fallSilent(i int32, commit time.Duration) {
 	m, beat := &c.Members[i].machine, c.agenda.now.Sub(c.beat)%c.config.Config.HeartbeatInterval
 	quiet := min(beat, commit)
-	if c.config.Protocol == scenarios.ConsumerProtocol {
+	if c.config.Protocol == scenario.ConsumerProtocol {
 		quiet = m.SinceReport(c.agenda.now)
 	}
 	x := silence{key: m.Key(), beat: c.now().Add(-beat), ends: c.now().Add(c.config.Config.SessionTimeout - quiet)}
@@ -390,7 +390,7 @@ func (c *Crew) handle(e *sim.Event) {
 func (c *Crew) onRequest(e *sim.Event) {
 	x := c.take(e.Arg)
 	c.beaten = x.request.Kind == groups.GroupHeartbeat
-	if c.beaten && c.config.Protocol != scenarios.ConsumerProtocol { // whose heartbeats keep their phases for good
+	if c.beaten && c.config.Protocol != scenario.ConsumerProtocol { // whose heartbeats keep their phases for good
 		c.beat = e.At
 	}
 	c.groupDid(c.group.OnRequest(e.At, x.request, c.orders[:0]))

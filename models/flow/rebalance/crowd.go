@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -38,7 +38,7 @@ func (c *Crew) startAll(members int) {
 
 // fallIn lets members follow who go on alike, which nobody does whose heartbeats have a phase of their own.
 func (c *Crew) fallIn() {
-	if c.config.Protocol == scenarios.ConsumerProtocol || c.agenda.lines[crewRequest].waits() || c.agenda.lines[crewResponse].waits() {
+	if c.config.Protocol == scenario.ConsumerProtocol || c.agenda.lines[crewRequest].waits() || c.agenda.lines[crewResponse].waits() {
 		return
 	}
 	if c.crowd.followers == 0 {

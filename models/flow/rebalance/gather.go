@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -17,7 +17,7 @@ const longestGathering = time.Hour
 func (c *Crew) Gather(members int) bool {
 	c.Gathering = true
 	defer func() { c.Gathering = false }()
-	if c.config.Protocol == scenarios.ConsumerProtocol {
+	if c.config.Protocol == scenario.ConsumerProtocol {
 		c.settle(members)
 	} else {
 		c.startAll(members)

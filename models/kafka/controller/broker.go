@@ -2,7 +2,7 @@ package controller
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -16,7 +16,7 @@ func (c *Controller) Activate(now sim.Time) {
 		broker := &c.brokers[i]
 		broker.MetadataOffset = -1
 		broker.shutdownOffset = -1
-		broker.ContactKnown = !broker.Fenced || c.config.Version == scenarios.V40
+		broker.ContactKnown = !broker.Fenced || c.config.Version == scenario.V40
 		broker.LastContact = now
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -36,9 +36,9 @@ func StaleCheckPeriod(session time.Duration) time.Duration {
 
 // Config is what a controller is started with.
 type Config struct {
-	SessionTimeout time.Duration     // broker.session.timeout.ms, more than 0
-	ELR            bool              // feature eligible.leader.replicas.version = 1
-	Version        scenarios.Version // release line whose rules apply
+	SessionTimeout time.Duration    // broker.session.timeout.ms, more than 0
+	ELR            bool             // feature eligible.leader.replicas.version = 1
+	Version        scenario.Version // release line whose rules apply
 }
 
 // PartitionInfo is a partition as it is created.
@@ -181,7 +181,7 @@ func (c *Controller) Assignment(p kafka.PartitionID) []kafka.BrokerID { return c
 // EffectiveMinISR is min.insync.replicas of p's topic, at most its replication
 // factor (getTopicEffectiveMinIsr; KAFKA-15583).
 func (c *Controller) EffectiveMinISR(p kafka.PartitionID) int {
-	return scenarios.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-c.partitions[p].Absent.Len())
+	return scenario.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-c.partitions[p].Absent.Len())
 }
 
 // broker returns the record of b.
@@ -257,7 +257,7 @@ func (c *Controller) proposal(p kafka.PartitionID, mode electionMode, except exc
 		mode:          mode,
 		order:         c.order(p),
 		elr:           c.config.ELR,
-		deadLastKnown: c.config.Version == scenarios.V40,
+		deadLastKnown: c.config.Version == scenario.V40,
 	}
 	for i, b := range c.assignments[p] {
 		replica, broker := kafka.ReplicaIndex(i), c.broker(b)

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 func testConfig(elr bool) Config {
-	return Config{SessionTimeout: 9 * time.Second, ELR: elr, Version: scenarios.V43}
+	return Config{SessionTimeout: 9 * time.Second, ELR: elr, Version: scenario.V43}
 }
 
 // BrokerHeartbeatManagerTest.testCalculateNextBrokerState. Brokers 1 to 6 stand

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Reassign begins to move a partition to other brokers of its PartitionInfo, preferred leader first
@@ -65,7 +65,7 @@ func (c *Controller) changed(p kafka.PartitionID, change *partitionChange) (kafk
 	done.Absent, done.Adding, done.Removing = old.Absent|old.Removing, 0, 0
 	done.ISR, done.ELR = old.ISR&^old.Removing, old.ELR&^old.Removing
 	change.targetISR, change.acceptable = change.targetISR&^old.Removing, change.acceptable&^old.Removing
-	change.minISR = scenarios.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-done.Absent.Len())
+	change.minISR = scenario.EffectiveMinISR(c.settings[p].minInsyncReplicas, len(c.assignments[p])-done.Absent.Len())
 	next, kind := change.apply(done)
 	next.PartitionEpoch = old.PartitionEpoch + 1
 	if old.Removing != 0 {
@@ -79,7 +79,7 @@ func (c *Controller) changed(p kafka.PartitionID, change *partitionChange) (kafk
 func (c *Controller) arrived(p kafka.PartitionID, isr kafka.ReplicaSet) bool {
 	s := &c.partitions[p]
 	needed := kafka.AllReplicas(len(c.assignments[p])) &^ s.Absent &^ s.Removing
-	if c.config.Version >= scenarios.V43 && s.Adding.Len() >= s.Removing.Len() {
+	if c.config.Version >= scenario.V43 && s.Adding.Len() >= s.Removing.Len() {
 		needed = s.Adding
 	}
 	return needed&^isr == 0

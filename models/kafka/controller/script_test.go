@@ -11,7 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/kafkatest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -97,9 +97,9 @@ func (s *controllerStory) operator(t *testing.T, d *datadriven.TestData) string 
 // "min=2" and "unclean" as wanted.
 func (s *controllerStory) create(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
-	config := Config{SessionTimeout: 9 * time.Second, ELR: d.HasArg("elr"), Version: scenarios.V43}
+	config := Config{SessionTimeout: 9 * time.Second, ELR: d.HasArg("elr"), Version: scenario.V43}
 	if d.HasArg("v40") {
-		config.Version = scenarios.V40
+		config.Version = scenario.V40
 	}
 	var partitions []PartitionInfo
 	for line := range strings.Lines(d.Input) {

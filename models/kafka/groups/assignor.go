@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Partition assignors of the classic protocol. They run at the group's leader,
@@ -51,22 +51,22 @@ func compareMembers(a, b MemberSubscription) int {
 
 // Assign computes the plan of a generation from its roster. It panics on an
 // assignor that does not exist.
-func Assign(assignor scenarios.Assignor, protocol scenarios.Protocol, roster *Roster, topics []TopicPartitions) *Plan {
+func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *Roster, topics []TopicPartitions) *Plan {
 	plan := Plan{Members: make([]MemberKey, len(roster.Members))}
 	for i, m := range roster.Members {
 		plan.Members[i] = m.Key
 	}
 	switch assignor {
-	case scenarios.RangeAssignor:
+	case scenario.RangeAssignor:
 		plan.Owners = AssignRange(roster.Members, topics)
-	case scenarios.RoundRobinAssignor:
+	case scenario.RoundRobinAssignor:
 		plan.Owners = AssignRoundRobin(roster.Members, topics)
-	case scenarios.StickyAssignor:
-		if protocol == scenarios.ConsumerProtocol {
+	case scenario.StickyAssignor:
+		if protocol == scenario.ConsumerProtocol {
 			plan.Owners = AssignUniform(roster.Members, topics)
 			break
 		}
-		plan.Owners = AssignSticky(roster.Members, topics, protocol == scenarios.Cooperative)
+		plan.Owners = AssignSticky(roster.Members, topics, protocol == scenario.Cooperative)
 	default:
 		panic(fmt.Sprintf("kafka: no partition assignor %d", assignor))
 	}

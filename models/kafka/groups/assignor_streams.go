@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // The default task assignor of Kafka Streams (KIP-441; HighAvailabilityTaskAssignor.java and
@@ -31,7 +31,7 @@ func (p *Placement) has(instance int) bool {
 
 // StreamsGroup is what the leader of a Kafka Streams group has to place tasks with.
 type StreamsGroup struct {
-	Config    scenarios.StreamsConfig
+	Config    scenario.StreamsConfig
 	Instances [][]Owner       // the threads of each instance, as positions in the roster; none is empty
 	Replicas  [][]TaskReplica // by task, in the order of instances
 	EmptyLag  int64           // the lag of an instance that has no replica of a task

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // When instances are added or removed, each probing rebalance stays within the limits of KIP-441, and
@@ -15,7 +15,7 @@ func TestStreamsPlacementConverges(t *testing.T) {
 	for standbys := range 3 {
 		for before := 1; before <= 5; before++ {
 			for after := 1; after <= 6; after++ {
-				s := StreamsGroup{Config: scenarios.StreamsConfig{MaxWarmups: warmups, Standbys: standbys}, EmptyLag: 100, Replicas: make([][]TaskReplica, tasks)}
+				s := StreamsGroup{Config: scenario.StreamsConfig{MaxWarmups: warmups, Standbys: standbys}, EmptyLag: 100, Replicas: make([][]TaskReplica, tasks)}
 				s.Instances = slices.Repeat([][]Owner{{0}}, before)
 				placed, probe := s.PlaceTasks()
 				s.Instances = slices.Repeat([][]Owner{{0}}, after)

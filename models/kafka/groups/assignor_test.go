@@ -12,7 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/kafkatest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestAssignorScripts: range, roundrobin, sticky and cooperative take topics=(partitions,
@@ -295,7 +295,7 @@ func TestUniformProperties(t *testing.T) {
 // plan names those that are there by their numbers in the group.
 func TestLeaderKnowsFewerPartitions(t *testing.T) {
 	m := groups.NewMember(groups.MemberConfig{
-		Client: scenarios.Java, Protocol: scenarios.Eager, Assignor: scenarios.RangeAssignor, Topics: []groups.TopicPartitions{4, 2},
+		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor, Topics: []groups.TopicPartitions{4, 2},
 		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second, MaxPollInterval: time.Minute, RebalanceTimeout: time.Minute,
 		RequestTimeout: time.Second, RetryBackoff: time.Second, RetryBackoffMax: time.Second,
 	})

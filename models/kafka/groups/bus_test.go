@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -140,7 +140,7 @@ func (b *groupBus) start(i int) {
 // migrate lets member i have the consumer protocol when it starts again.
 func (b *groupBus) migrate(i int) {
 	cfg := b.configs[i]
-	cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenarios.ConsumerProtocol, scenarios.StickyAssignor, 5*time.Second
+	cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenario.ConsumerProtocol, scenario.StickyAssignor, 5*time.Second
 	b.members[i].Migrate(cfg)
 }
 

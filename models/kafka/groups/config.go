@@ -1,22 +1,22 @@
 package groups
 
-import "github.com/kafkasim/kafkasim/scenarios"
+import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // GroupOf is what the coordinator of a scenario's group goes by. Releases before 4.3 have no
 // interval between assignments (KIP-1263).
-func GroupOf(g *scenarios.Group, cluster *scenarios.Cluster, topics []TopicPartitions) GroupConfig {
+func GroupOf(g *scenario.Group, cluster *scenario.Cluster, topics []TopicPartitions) GroupConfig {
 	c := GroupConfig{
 		InitialRebalanceDelay: cluster.Config.GroupInitialRebalance, AssignmentInterval: cluster.Config.ConsumerAssignment,
 		Protocol: g.Protocol, Assignor: g.Config.Assignor, Topics: topics,
 	}
-	if cluster.Version < scenarios.V43 {
+	if cluster.Version < scenario.V43 {
 		c.AssignmentInterval = 0
 	}
 	return c
 }
 
 // MemberOf is what a member of it goes by, counted from 0.
-func MemberOf(g *scenarios.Group, member int, topics []TopicPartitions) MemberConfig {
+func MemberOf(g *scenario.Group, member int, topics []TopicPartitions) MemberConfig {
 	c := &g.Config
 	return MemberConfig{
 		Member: MemberID(member), Client: g.Client, Protocol: g.Protocol, Assignor: c.Assignor,

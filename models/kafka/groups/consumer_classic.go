@@ -3,7 +3,7 @@ package groups
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -14,7 +14,7 @@ import (
 // Not modelled: the way back, which a group takes that loses its last member of the consumer protocol.
 
 // classic reports whether the member speaks the classic protocol.
-func (m *consumerMember) classic() bool { return m.subscription.Protocol != scenarios.ConsumerProtocol }
+func (m *consumerMember) classic() bool { return m.subscription.Protocol != scenario.ConsumerProtocol }
 
 // upgrade is GroupMetadataManager.convertToConsumerGroup and ConsumerGroup.fromClassicGroup.
 func (g *Group) upgrade(now sim.Time, out []GroupEffect) []GroupEffect {
@@ -59,7 +59,7 @@ func (c *consumerGroup) inherit(old *groupMember) []int32 {
 
 // owning is what a classic member has while it joins: an eager one nothing, whatever its assignor remembers.
 func owning(s *Subscription) *Subscription {
-	if s.Protocol == scenarios.Eager {
+	if s.Protocol == scenario.Eager {
 		return &Subscription{}
 	}
 	return s

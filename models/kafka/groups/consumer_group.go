@@ -3,7 +3,7 @@ package groups
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -53,7 +53,7 @@ type consumerMember struct {
 
 func newConsumerGroup(cfg *GroupConfig) consumerGroup {
 	c := consumerGroup{consumerState: consumerState{assignedAt: sim.Never}}
-	if cfg.Protocol == scenarios.ConsumerProtocol {
+	if cfg.Protocol == scenario.ConsumerProtocol {
 		c.owners = noOwners(cfg.Topics)
 	}
 	c.stored = c.consumerState

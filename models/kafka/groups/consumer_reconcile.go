@@ -3,7 +3,7 @@ package groups
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -24,10 +24,10 @@ func (c *GroupConfig) target(s *consumerState, known []TopicPartitions) *Plan {
 		roster.Members[i] = MemberSubscription{Key: m.key, Static: m.static, Owned: s.target.Owned(m.key)}
 	}
 	assignor := c.Assignor
-	if c.Protocol != scenarios.ConsumerProtocol { // upgraded: the first of group.consumer.assignors, uniform
-		assignor = scenarios.StickyAssignor
+	if c.Protocol != scenario.ConsumerProtocol { // upgraded: the first of group.consumer.assignors, uniform
+		assignor = scenario.StickyAssignor
 	}
-	return division{assignor, scenarios.ConsumerProtocol, c.Topics}.plan(known, roster)
+	return division{assignor, scenario.ConsumerProtocol, c.Topics}.plan(known, roster)
 }
 
 func (c *consumerGroup) countSettled() {

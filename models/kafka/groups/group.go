@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -74,14 +74,14 @@ type Group struct {
 type GroupConfig struct {
 	// InitialRebalanceDelay is group.initial.rebalance.delay.ms, 0 or more.
 	InitialRebalanceDelay time.Duration
-	Protocol              scenarios.Protocol // that it begins with; what follows is for the consumer protocol
-	Assignor              scenarios.Assignor
+	Protocol              scenario.Protocol // that it begins with; what follows is for the consumer protocol
+	Assignor              scenario.Assignor
 	AssignmentInterval    time.Duration     // group.consumer.assignment.interval.ms, 0 or more
 	Topics                []TopicPartitions // with those that come later
 }
 
 // assigns reports whether the coordinator assigns partitions itself: in the consumer protocol.
-func (g *Group) assigns() bool { return g.upgraded || g.cfg.Protocol == scenarios.ConsumerProtocol }
+func (g *Group) assigns() bool { return g.upgraded || g.cfg.Protocol == scenario.ConsumerProtocol }
 
 // newMemberJoinTimeout is how long a new member may wait for the join phase to
 // end before its JoinGroup is failed (GroupCoordinatorConfig.java

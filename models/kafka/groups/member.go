@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -109,19 +109,19 @@ const (
 // MemberConfig is what a Member is built from. Durations are positive.
 type MemberConfig struct {
 	Member            MemberID
-	Client            scenarios.Client
-	Protocol          scenarios.Protocol
-	Assignor          scenarios.Assignor // Cooperative needs StickyAssignor
-	Static            bool               // group.instance.id given
-	StaysOnClose      bool               // internal.leave.group.on.close: false
-	Topics            []TopicPartitions  // of the group, with those that come later; the caller does not change it
-	SessionTimeout    time.Duration      // session.timeout.ms
-	HeartbeatInterval time.Duration      // heartbeat.interval.ms, below SessionTimeout
-	MaxPollInterval   time.Duration      // max.poll.interval.ms; Forever for kgo
-	RebalanceTimeout  time.Duration      // sent in JoinGroup
-	RequestTimeout    time.Duration      // request.timeout.ms; kgo RequestTimeoutOverhead
-	RetryBackoff      time.Duration      // retry.backoff.ms; kgo 250 ms
-	RetryBackoffMax   time.Duration      // retry.backoff.max.ms; kgo 5 s
+	Client            scenario.Client
+	Protocol          scenario.Protocol
+	Assignor          scenario.Assignor // Cooperative needs StickyAssignor
+	Static            bool              // group.instance.id given
+	StaysOnClose      bool              // internal.leave.group.on.close: false
+	Topics            []TopicPartitions // of the group, with those that come later; the caller does not change it
+	SessionTimeout    time.Duration     // session.timeout.ms
+	HeartbeatInterval time.Duration     // heartbeat.interval.ms, below SessionTimeout
+	MaxPollInterval   time.Duration     // max.poll.interval.ms; Forever for kgo
+	RebalanceTimeout  time.Duration     // sent in JoinGroup
+	RequestTimeout    time.Duration     // request.timeout.ms; kgo RequestTimeoutOverhead
+	RetryBackoff      time.Duration     // retry.backoff.ms; kgo 250 ms
+	RetryBackoffMax   time.Duration     // retry.backoff.max.ms; kgo 5 s
 	// Assign, if not nil, replaces Assignor when the member leads a classic group.
 	Assign func(*Roster) *Plan
 }
@@ -130,11 +130,11 @@ type MemberConfig struct {
 // impossible configuration: specs are validated on load.
 func NewMember(cfg MemberConfig) *Member {
 	switch {
-	case cfg.Client != scenarios.Java && cfg.Client != scenarios.FranzGo:
+	case cfg.Client != scenario.Java && cfg.Client != scenario.FranzGo:
 		panic(fmt.Sprintf("kafka: no client %d", cfg.Client))
-	case cfg.Protocol < scenarios.Eager || cfg.Protocol > scenarios.ConsumerProtocol:
+	case cfg.Protocol < scenario.Eager || cfg.Protocol > scenario.ConsumerProtocol:
 		panic(fmt.Sprintf("kafka: no group protocol %d", cfg.Protocol))
-	case cfg.Protocol == scenarios.Cooperative && cfg.Assignor != scenarios.StickyAssignor:
+	case cfg.Protocol == scenario.Cooperative && cfg.Assignor != scenario.StickyAssignor:
 		panic("kafka: the cooperative protocol needs the sticky assignor")
 	case cfg.HeartbeatInterval <= 0 || cfg.HeartbeatInterval >= cfg.SessionTimeout:
 		panic(fmt.Sprintf("kafka: heartbeat interval %v with a session of %v", cfg.HeartbeatInterval, cfg.SessionTimeout))
@@ -178,9 +178,9 @@ func (m *Member) AtRest() bool {
 func (m *Member) Leads() bool { return m.leads }
 
 // kgo reports whose habits it has.
-func (c *MemberConfig) kgo() bool { return c.Client == scenarios.FranzGo }
+func (c *MemberConfig) kgo() bool { return c.Client == scenario.FranzGo }
 
-func (c *MemberConfig) cooperative() bool { return c.Protocol == scenarios.Cooperative }
+func (c *MemberConfig) cooperative() bool { return c.Protocol == scenario.Cooperative }
 
 // running reports whether its process takes part in the group.
 func (m *Member) running() bool {

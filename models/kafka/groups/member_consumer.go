@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -15,7 +15,7 @@ import (
 // kgo's at any time (consumer_group_848.go).
 
 // assigned reports whether the coordinator assigns the partitions.
-func (c *MemberConfig) assigned() bool { return c.Protocol == scenarios.ConsumerProtocol }
+func (c *MemberConfig) assigned() bool { return c.Protocol == scenario.ConsumerProtocol }
 
 // nextKey is the id of the member's next life, which it makes itself.
 func (m *Member) nextKey() MemberKey {

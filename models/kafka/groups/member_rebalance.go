@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -142,7 +142,7 @@ func (m *Member) subscription() *Subscription {
 		Owned:            m.owned,
 		Generation:       m.generation,
 	}
-	if !m.cfg.kgo() && m.cfg.Protocol == scenarios.Eager && m.cfg.Assignor == scenarios.StickyAssignor {
+	if !m.cfg.kgo() && m.cfg.Protocol == scenario.Eager && m.cfg.Assignor == scenario.StickyAssignor {
 		s.Owned, s.Generation = m.previous, m.previousGeneration
 	}
 	return s

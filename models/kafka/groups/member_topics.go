@@ -3,7 +3,7 @@ package groups
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -26,8 +26,8 @@ func (m *Member) outgrown() bool {
 
 // A division is how a group's partitions are divided among its members.
 type division struct {
-	assignor scenarios.Assignor
-	protocol scenarios.Protocol
+	assignor scenario.Assignor
+	protocol scenario.Protocol
 	topics   []TopicPartitions // with those that come later
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // MemberID is the index of a consumer instance in its group, from 0. It is the
@@ -61,7 +61,7 @@ const NoGeneration Generation = -1
 // A Subscription is what a member tells the group's leader about itself, and
 // the timeouts it asks for. It is not changed once sent.
 type Subscription struct {
-	Protocol         scenarios.Protocol
+	Protocol         scenario.Protocol
 	SessionTimeout   time.Duration // session.timeout.ms, positive
 	RebalanceTimeout time.Duration // Java max.poll.interval.ms, kgo RebalanceTimeout; positive
 	Owned            []int32       // partitions that it has (eager sticky: had), ascending; never changed

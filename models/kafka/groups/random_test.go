@@ -10,30 +10,30 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // randomBus draws a group: client, protocol (one of the classic kind, unless it is to be the consumer
 // protocol), timeouts, topics, 1 to 6 members, messages of 0.1 to 20 ms.
-func randomBus(t *testing.T, r *rand.Rand, protocol scenarios.Protocol) *groupBus {
+func randomBus(t *testing.T, r *rand.Rand, protocol scenario.Protocol) *groupBus {
 	t.Helper()
 	cfg := groups.MemberConfig{
-		Client: scenarios.Java, Protocol: scenarios.Eager, Assignor: scenarios.RangeAssignor,
+		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
 		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
 		MaxPollInterval: 5 * time.Minute, RebalanceTimeout: 5 * time.Minute, RequestTimeout: 30 * time.Second,
 		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second, Static: r.IntN(4) == 0,
 	}
 	if r.IntN(2) == 0 {
-		cfg.Client, cfg.MaxPollInterval, cfg.RebalanceTimeout = scenarios.FranzGo, scenarios.Forever, time.Minute
+		cfg.Client, cfg.MaxPollInterval, cfg.RebalanceTimeout = scenario.FranzGo, scenario.Forever, time.Minute
 	}
 	if r.IntN(2) == 0 {
-		cfg.Assignor = scenarios.StickyAssignor
+		cfg.Assignor = scenario.StickyAssignor
 		if r.IntN(3) > 0 {
-			cfg.Protocol = scenarios.Cooperative
+			cfg.Protocol = scenario.Cooperative
 		}
 	}
-	if protocol == scenarios.ConsumerProtocol {
+	if protocol == scenario.ConsumerProtocol {
 		cfg.Protocol, cfg.HeartbeatInterval = protocol, 5*time.Second
 	}
 	for range 1 + r.IntN(3) {
@@ -87,17 +87,17 @@ func takesPart(m *groups.Member) bool {
 // TestGroupConverges: under random churn no two members consume a partition at
 // once, and when it stops every partition is soon owned by exactly one member, in
 // one generation, as the plan says.
-func TestGroupConverges(t *testing.T) { converges(t, scenarios.Eager, sim.Never) }
+func TestGroupConverges(t *testing.T) { converges(t, scenario.Eager, sim.Never) }
 
 // TestConsumerGroupConverges: the same in the consumer protocol.
-func TestConsumerGroupConverges(t *testing.T) { converges(t, scenarios.ConsumerProtocol, sim.Never) }
+func TestConsumerGroupConverges(t *testing.T) { converges(t, scenario.ConsumerProtocol, sim.Never) }
 
 // TestMigratingGroupConverges: and where members that start in the last two minutes have the consumer protocol.
 func TestMigratingGroupConverges(t *testing.T) {
-	converges(t, scenarios.Eager, sim.Time(8*time.Minute))
+	converges(t, scenario.Eager, sim.Time(8*time.Minute))
 }
 
-func converges(t *testing.T, protocol scenarios.Protocol, migrates sim.Time) {
+func converges(t *testing.T, protocol scenario.Protocol, migrates sim.Time) {
 	t.Helper()
 	for seed := range effort.Choose[uint64](100, 400, 400) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -150,7 +150,7 @@ func checkConverged(t *testing.T, b *groupBus) {
 func TestGroupIsDeterministic(t *testing.T) {
 	story := func() string {
 		r := rand.New(rand.NewPCG(5, 1))
-		b := randomBus(t, r, scenarios.Eager)
+		b := randomBus(t, r, scenario.Eager)
 		for range 60 {
 			b.run(b.now.Add(5 * time.Second))
 			churn(b, r)
@@ -165,7 +165,7 @@ func TestGroupIsDeterministic(t *testing.T) {
 // TestHeartbeatsAllocateNothing: the steady state of a group, both sides.
 func TestHeartbeatsAllocateNothing(t *testing.T) {
 	b := newGroupBus(t, groups.GroupConfig{}, []groups.MemberConfig{{
-		Client: scenarios.Java, Protocol: scenarios.Eager, Assignor: scenarios.RangeAssignor,
+		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
 		Topics: []groups.TopicPartitions{6}, SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
 		MaxPollInterval: 5 * time.Minute, RebalanceTimeout: 5 * time.Minute, RequestTimeout: 30 * time.Second,
 		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second,

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/kafkatest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -103,11 +103,11 @@ func (s *requestScript) request(t *testing.T, d *datadriven.TestData, kind group
 	}
 	if kind == groups.JoinGroup {
 		r.Subscription = &groups.Subscription{
-			Protocol: scenarios.Eager, SessionTimeout: kafkatest.DurationArg(t, d, "session", 45*time.Second),
+			Protocol: scenario.Eager, SessionTimeout: kafkatest.DurationArg(t, d, "session", 45*time.Second),
 			RebalanceTimeout: kafkatest.DurationArg(t, d, "rebalance", time.Minute), Generation: r.Generation,
 		}
 		if d.HasArg("cooperative") {
-			r.Subscription.Protocol = scenarios.Cooperative
+			r.Subscription.Protocol = scenario.Cooperative
 		}
 		if d.HasArg("owned") {
 			for _, p := range kafkatest.NumbersArg(t, d, "owned") {

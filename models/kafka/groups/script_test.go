@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/kafkatest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestGroupScripts plays the stories of testdata/group/stories: a coordinator and its
@@ -51,33 +51,33 @@ func TestGroupScripts(t *testing.T) {
 func scriptBus(t *testing.T, d *datadriven.TestData) *groupBus {
 	t.Helper()
 	cfg := groups.MemberConfig{
-		Client: scenarios.Java, Protocol: scenarios.Eager, Assignor: scenarios.RangeAssignor,
+		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
 		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
 		MaxPollInterval: 5 * time.Minute, RebalanceTimeout: 5 * time.Minute, RequestTimeout: 30 * time.Second,
 		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second,
 	}
 	if kafkatest.WordArg(d, "client", "java") == "kgo" {
-		cfg.Client = scenarios.FranzGo
-		cfg.MaxPollInterval, cfg.RebalanceTimeout, cfg.RequestTimeout = scenarios.Forever, time.Minute, 10*time.Second
+		cfg.Client = scenario.FranzGo
+		cfg.MaxPollInterval, cfg.RebalanceTimeout, cfg.RequestTimeout = scenario.Forever, time.Minute, 10*time.Second
 		cfg.RetryBackoff, cfg.RetryBackoffMax = 250*time.Millisecond, 5*time.Second
 	}
 	if kafkatest.WordArg(d, "protocol", "eager") == "cooperative" {
-		cfg.Protocol, cfg.Assignor = scenarios.Cooperative, scenarios.StickyAssignor
+		cfg.Protocol, cfg.Assignor = scenario.Cooperative, scenario.StickyAssignor
 	}
 	if kafkatest.WordArg(d, "protocol", "") == "consumer" {
-		cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenarios.ConsumerProtocol, scenarios.StickyAssignor, 5*time.Second
+		cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenario.ConsumerProtocol, scenario.StickyAssignor, 5*time.Second
 	}
 	switch kafkatest.WordArg(d, "assignor", "") {
 	case "sticky":
-		cfg.Assignor = scenarios.StickyAssignor
+		cfg.Assignor = scenario.StickyAssignor
 	case "range":
-		cfg.Assignor = scenarios.RangeAssignor
+		cfg.Assignor = scenario.RangeAssignor
 	}
 	cfg.Static = d.HasArg("static")
 	cfg.SessionTimeout = kafkatest.DurationArg(t, d, "session", cfg.SessionTimeout)
 	cfg.HeartbeatInterval = kafkatest.DurationArg(t, d, "heartbeat", cfg.HeartbeatInterval)
 	cfg.MaxPollInterval = kafkatest.DurationArg(t, d, "max-poll", cfg.MaxPollInterval)
-	if cfg.Client == scenarios.Java {
+	if cfg.Client == scenario.Java {
 		cfg.RebalanceTimeout = cfg.MaxPollInterval
 	}
 	cfg.RebalanceTimeout = kafkatest.DurationArg(t, d, "rebalance", cfg.RebalanceTimeout)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -15,8 +15,8 @@ import (
 // each partition, and which of these may be sent (RecordAccumulator.java; recBuf and sink of kgo). It knows
 // the leaders, and nothing of connections and requests.
 type accumulator struct {
-	client scenarios.Client
-	config *scenarios.ProducerConfig
+	client scenario.Client
+	config *scenario.ProducerConfig
 
 	partitions []producerPartition
 	active     indexSet // partitions with a queue
@@ -72,7 +72,7 @@ type producerPartition struct {
 	unresolved      int32 // Java: sequence after the last expired batch; -1 for none
 }
 
-func newAccumulator(client scenarios.Client, config *scenarios.ProducerConfig, partitions, brokers int) accumulator {
+func newAccumulator(client scenario.Client, config *scenario.ProducerConfig, partitions, brokers int) accumulator {
 	words := wordsFor(partitions)
 	a := accumulator{
 		client: client, config: config,
@@ -139,7 +139,7 @@ func (a *accumulator) estimate(raw unit.Bytes) unit.Bytes {
 }
 
 // EstimatedSize is the room that the Java client reserves in a batch for raw bytes of records.
-func EstimatedSize(c *scenarios.ProducerConfig, raw float64) float64 {
+func EstimatedSize(c *scenario.ProducerConfig, raw float64) float64 {
 	if c.CompressionRatio == 1 {
 		return raw
 	}
@@ -196,14 +196,14 @@ func (a *accumulator) refresh(now sim.Time, part int32) {
 		return
 	}
 	b := &a.batches[head]
-	if a.client == scenarios.Java {
+	if a.client == scenario.Java {
 		a.noteLeader(q, b)
 	}
 	switch {
 	case b.retryAt > now:
 		a.backingOff.add(part)
 	case q.leader == kafka.NoBroker, q.failing, q.muted:
-	case q.queued > 1, b.flags&batchLingers == 0, a.exhausted, a.client == scenarios.Java && a.full(head):
+	case q.queued > 1, b.flags&batchLingers == 0, a.exhausted, a.client == scenario.Java && a.full(head):
 		a.ready.add(part)
 		a.touch(q.leader)
 	}
@@ -295,7 +295,7 @@ func (a *accumulator) take(d *drainedBatches, id BatchID) {
 // assumeDelivered ends batches sent with acks=0: no answer comes.
 func (a *accumulator) assumeDelivered(first BatchID, out []Effect) []Effect {
 	for b := first; b != NoBatch; b = a.batches[b].Next {
-		if a.client == scenarios.FranzGo {
+		if a.client == scenario.FranzGo {
 			a.unlink(&a.partitions[a.batches[b].Partition].flight, flightLinks, b)
 		}
 		out = a.end(b, OutcomeAcked, ProduceOK, -1, out)

@@ -3,7 +3,7 @@ package producer
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -204,7 +204,7 @@ func (a *accumulator) retire(b BatchID) {
 	if batch.state != batchEnded {
 		return
 	}
-	if batch.flags&batchInFlight == 0 || a.client == scenarios.FranzGo {
+	if batch.flags&batchInFlight == 0 || a.client == scenario.FranzGo {
 		a.memory -= batch.memory
 		batch.memory = 0
 		a.freed = true

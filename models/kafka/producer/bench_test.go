@@ -5,36 +5,36 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // javaConfig is the Java client's defaults.
-func javaConfig() scenarios.ProducerConfig {
-	return scenarios.ProducerConfig{
-		Acks: scenarios.AcksAll, Idempotence: true, Linger: 5 * time.Millisecond, BatchSize: 16 * unit.KiB,
-		BufferMemory: int64(32 * unit.MiB), BufferRecords: scenarios.Unbounded, MaxBlock: time.Minute,
-		DeliveryTimeout: 2 * time.Minute, RequestTimeout: 30 * time.Second, Retries: scenarios.Unbounded,
+func javaConfig() scenario.ProducerConfig {
+	return scenario.ProducerConfig{
+		Acks: scenario.AcksAll, Idempotence: true, Linger: 5 * time.Millisecond, BatchSize: 16 * unit.KiB,
+		BufferMemory: int64(32 * unit.MiB), BufferRecords: scenario.Unbounded, MaxBlock: time.Minute,
+		DeliveryTimeout: 2 * time.Minute, RequestTimeout: 30 * time.Second, Retries: scenario.Unbounded,
 		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second,
 		ReconnectBackoff: 50 * time.Millisecond, ReconnectBackoffMax: time.Second,
 		ConnectTimeout: 10 * time.Second, ConnectTimeoutMax: 30 * time.Second,
 		MaxInFlight: 5, MaxRequestSize: unit.MiB, MetadataMaxAge: 5 * time.Minute,
-		AdaptivePartitioner: true, AvailabilityTimeout: scenarios.Forever, CompressionRatio: 1,
+		AdaptivePartitioner: true, AvailabilityTimeout: scenario.Forever, CompressionRatio: 1,
 	}
 }
 
 // kgoConfig is franz-go's defaults, without compression.
-func kgoConfig() scenarios.ProducerConfig {
-	return scenarios.ProducerConfig{
-		Acks: scenarios.AcksAll, Idempotence: true, Linger: 10 * time.Millisecond, BatchSize: 1000012,
-		BufferMemory: scenarios.Unbounded, BufferRecords: 10000, MaxBlock: scenarios.Forever,
-		DeliveryTimeout: scenarios.Forever, RequestTimeout: 10 * time.Second, RequestOverhead: 10 * time.Second,
-		Retries: scenarios.Unbounded, RetryBackoff: 250 * time.Millisecond, RetryBackoffMax: 5 * time.Second,
+func kgoConfig() scenario.ProducerConfig {
+	return scenario.ProducerConfig{
+		Acks: scenario.AcksAll, Idempotence: true, Linger: 10 * time.Millisecond, BatchSize: 1000012,
+		BufferMemory: scenario.Unbounded, BufferRecords: 10000, MaxBlock: scenario.Forever,
+		DeliveryTimeout: scenario.Forever, RequestTimeout: 10 * time.Second, RequestOverhead: 10 * time.Second,
+		Retries: scenario.Unbounded, RetryBackoff: 250 * time.Millisecond, RetryBackoffMax: 5 * time.Second,
 		ConnectTimeout: 10 * time.Second, ConnectTimeoutMax: 10 * time.Second,
 		MaxInFlight: 5, MaxRequestSize: 100 * unit.MiB, MetadataMaxAge: 5 * time.Minute, MetadataMinAge: 5 * time.Second,
-		AvailabilityTimeout: scenarios.Forever, CompressionRatio: 1,
+		AvailabilityTimeout: scenario.Forever, CompressionRatio: 1,
 	}
 }
 
@@ -59,12 +59,12 @@ type steadyRequest struct {
 	due   sim.Time
 }
 
-func newSteadyProducer(client scenarios.Client, size unit.Bytes) *steadyProducer {
+func newSteadyProducer(client scenario.Client, size unit.Bytes) *steadyProducer {
 	o := Options{
-		Client: client, Partitioner: scenarios.DefaultPartitioner, Config: javaConfig(),
+		Client: client, Partitioner: scenario.DefaultPartitioner, Config: javaConfig(),
 		Partitions: 12, Brokers: 3, ID: 1, Stream: rng.New(1, "steady", "choices"),
 	}
-	if client == scenarios.FranzGo {
+	if client == scenario.FranzGo {
 		o.Config = kgoConfig()
 		o.Config.BufferRecords = 100_000
 	}
@@ -130,7 +130,7 @@ func (s *steadyProducer) record() {
 }
 
 func TestProducerAllocatesNothing(t *testing.T) {
-	for _, client := range []scenarios.Client{scenarios.Java, scenarios.FranzGo} {
+	for _, client := range []scenario.Client{scenario.Java, scenario.FranzGo} {
 		s := newSteadyProducer(client, 1000)
 		if n := testing.AllocsPerRun(20000, s.record); n != 0 {
 			t.Errorf("client %d: %v allocations a record", client, n)
@@ -144,13 +144,13 @@ func TestProducerAllocatesNothing(t *testing.T) {
 func BenchmarkProducer(b *testing.B) {
 	for _, c := range []struct {
 		name   string
-		client scenarios.Client
+		client scenario.Client
 		size   unit.Bytes
 	}{
-		{"java-100B", scenarios.Java, 100},
-		{"java-1kB", scenarios.Java, 1000},
-		{"java-4kB", scenarios.Java, 4000},
-		{"kgo-1kB", scenarios.FranzGo, 1000},
+		{"java-100B", scenario.Java, 100},
+		{"java-1kB", scenario.Java, 1000},
+		{"java-4kB", scenario.Java, 4000},
+		{"kgo-1kB", scenario.FranzGo, 1000},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			s := newSteadyProducer(c.client, c.size)

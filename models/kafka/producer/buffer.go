@@ -1,7 +1,7 @@
 package producer
 
 import (
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -117,8 +117,8 @@ func (p *Producer) refuse(r Record) Outcome {
 }
 
 // Refuses says whether a client takes no record of a size, whatever the topic.
-func Refuses(client scenarios.Client, c *scenarios.ProducerConfig, size unit.Bytes) bool {
-	if client == scenarios.Java { // KafkaProducer.ensureValidRecordSize
+func Refuses(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) bool {
+	if client == scenario.Java { // KafkaProducer.ensureValidRecordSize
 		size += javaBatchOverhead
 		return size > c.MaxRequestSize || int64(size) > c.BufferMemory
 	}
@@ -163,7 +163,7 @@ func (p *Producer) dropOverdue(now sim.Time, out []Effect) []Effect {
 // place appends r to a batch of its partition, or returns NoBatch if the
 // buffer has no room.
 func (p *Producer) place(now sim.Time, r Record) (BatchID, int32) {
-	if p.client == scenarios.FranzGo {
+	if p.client == scenario.FranzGo {
 		return p.placeKgo(now, r)
 	}
 	return p.placeJava(now, r)

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -48,8 +48,8 @@ type producerBroker struct {
 // A connections value is what a producer knows of all brokers, and its requests in flight to them
 // (NetworkClient.java, InFlightRequests.java).
 type connections struct {
-	client  scenarios.Client
-	config  *scenarios.ProducerConfig
+	client  scenario.Client
+	config  *scenario.ProducerConfig
 	brokers []producerBroker // by id; 0 is unused
 
 	requests    []producerRequest
@@ -61,7 +61,7 @@ type connections struct {
 func (c *connections) reset() {
 	for b := range c.brokers {
 		c.brokers[b] = producerBroker{requestHead: noRequest, requestTail: noRequest, waitUntil: sim.Never, limit: c.config.MaxInFlight}
-		if c.client == scenarios.FranzGo && c.config.Idempotence {
+		if c.client == scenario.FranzGo && c.config.Idempotence {
 			c.brokers[b].limit = 1
 		}
 	}
@@ -79,7 +79,7 @@ func (p *Producer) Waits(id kafka.BrokerID) bool { return p.connections.brokers[
 // written, and whose time begins then (broker.go writeRequest).
 func (p *Producer) OnThrottle(now sim.Time, id kafka.BrokerID, throttle time.Duration) {
 	b := &p.connections.brokers[id]
-	if p.client == scenarios.FranzGo {
+	if p.client == scenario.FranzGo {
 		b.throttled = now.Add(throttle)
 		return
 	}
@@ -108,7 +108,7 @@ func (p *Producer) connect(now sim.Time, id kafka.BrokerID, out []Effect) []Effe
 	b := &p.connections.brokers[id]
 	b.state, b.tried = connectionPending, now
 	timeout := p.config.ConnectTimeout
-	if p.client == scenarios.Java {
+	if p.client == scenario.Java {
 		timeout = p.jitter(timeout, p.config.ConnectTimeoutMax, b.dials)
 	}
 	return append(out, Effect{Kind: ConnectTo, Broker: id, Timeout: timeout})
@@ -122,7 +122,7 @@ func (p *Producer) OnConnected(now sim.Time, id kafka.BrokerID, out []Effect) []
 	}
 	p.acc.sweep()
 	b.state, b.lost, b.redialed = connectionOpen, false, false
-	if p.client == scenarios.Java {
+	if p.client == scenario.Java {
 		b.failures, b.dials, b.notBefore = 0, 0, 0
 	}
 	p.acc.touch(id)
@@ -142,7 +142,7 @@ func (p *Producer) OnConnectFailed(now sim.Time, id kafka.BrokerID, why ConnectF
 	p.acc.sweep()
 	b.state, b.lost = connectionNone, true
 	switch {
-	case p.client == scenarios.Java:
+	case p.client == scenario.Java:
 		b.dials++
 		p.backOffConnection(now, id)
 	case why == ConnectionRefused:
@@ -202,7 +202,7 @@ func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceE
 	b := &p.connections.brokers[id]
 	b.state, b.lost = connectionNone, true
 	b.throttled, b.paced, b.unread = 0, false, false
-	if p.client == scenarios.Java {
+	if p.client == scenario.Java {
 		b.dials = 0
 		if p.metadata.asked && p.metadata.node == id {
 			p.metadataFailed(now)
@@ -211,7 +211,7 @@ func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceE
 	}
 	for b.requestHead != noRequest {
 		first := p.connections.closeRequest(now, b.requestHead)
-		if p.client == scenarios.FranzGo {
+		if p.client == scenario.FranzGo {
 			out = p.brokenKgo(now, id, first, out)
 			continue
 		}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -134,7 +134,7 @@ func (p *Producer) failJava(now sim.Time, q *producerPartition, id BatchID, code
 // expireBatches gives up what is older than delivery.timeout.ms, in flight or
 // not; what is in flight may be written all the same (Sender.sendProducerData).
 func (p *Producer) expireBatches(now sim.Time, out []Effect) []Effect {
-	if p.client != scenarios.Java {
+	if p.client != scenario.Java {
 		return out
 	}
 	for id := p.acc.born.head; id != NoBatch && p.acc.batches[id].Created.Add(p.config.DeliveryTimeout) <= now; id = p.acc.born.head {

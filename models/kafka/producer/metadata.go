@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -47,20 +47,20 @@ func (m *producerMetadata) due(now sim.Time, maxAge time.Duration) sim.Time {
 func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
 	m.connects = false
-	if p.client == scenarios.Java && m.known && !m.wanted && p.acc.active.meets(p.acc.leaderless) {
+	if p.client == scenario.Java && m.known && !m.wanted && p.acc.active.meets(p.acc.leaderless) {
 		m.wanted = true
 	}
 	if p.metadata.due(now, p.config.MetadataMaxAge) > now {
 		return out
 	}
 	node := kafka.NoBroker
-	if p.client == scenarios.Java && m.known {
+	if p.client == scenario.Java && m.known {
 		if node, out = p.metadataNode(now, out); m.connects {
 			return out
 		}
 	}
 	m.asked, m.node = true, node
-	if p.client == scenarios.FranzGo {
+	if p.client == scenario.FranzGo {
 		m.wanted = false // what is asked for meanwhile is another update
 	}
 	return append(out, Effect{Kind: RequestMetadata, Broker: node})
@@ -122,7 +122,7 @@ func (p *Producer) metadataFailed(now sim.Time) {
 	m.failures++
 	m.unchanged = 0
 	backOff := p.jitter(p.config.RetryBackoff, p.config.RetryBackoffMax, m.failures-1)
-	if p.client == scenarios.FranzGo {
+	if p.client == scenario.FranzGo {
 		backOff = max(backOff, p.config.MetadataMinAge, kgoMetadataSpacing)
 	}
 	m.allowedFrom = now.Add(backOff)
@@ -143,7 +143,7 @@ func (p *Producer) OnMetadata(now sim.Time, view []PartitionView, out []Effect) 
 	m.refreshed, m.succeeded = now, now.Add(-m.older)
 	m.older = 0
 	p.known = len(view)
-	if p.client == scenarios.FranzGo {
+	if p.client == scenario.FranzGo {
 		m.allowedFrom = now.Add(max(p.config.MetadataMinAge, kgoMetadataSpacing))
 		out = p.learnKgo(now, view, out)
 	} else {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -24,9 +24,9 @@ type stickyPartition struct {
 // now. It changes nothing but the choice.
 type picker struct {
 	now         sim.Time
-	client      scenarios.Client
-	partitioner scenarios.Partitioner
-	config      *scenarios.ProducerConfig
+	client      scenario.Client
+	partitioner scenario.Partitioner
+	config      *scenario.ProducerConfig
 	known       int
 	acc         *accumulator
 	connections *connections
@@ -112,7 +112,7 @@ func (k *picker) census(rank int, adaptive bool) (count, longest, queued int) {
 // before counts, as in Kafka.
 func (k *picker) slow(part int32) bool {
 	leader := k.acc.partitions[part].leader
-	if k.config.AvailabilityTimeout == scenarios.Forever || leader == kafka.NoBroker {
+	if k.config.AvailabilityTimeout == scenario.Forever || leader == kafka.NoBroker {
 		return false
 	}
 	b := &k.connections.brokers[leader]
@@ -200,14 +200,14 @@ func (k *picker) rank(part int32) int {
 		leaderless = 1
 	}
 	switch k.partitioner {
-	case scenarios.DefaultPartitioner:
+	case scenario.DefaultPartitioner:
 		return leaderless
-	case scenarios.AvoidUnavailable:
+	case scenario.AvoidUnavailable:
 		if k.available(part) {
 			return 0
 		}
 		return 1 + leaderless
-	case scenarios.AvoidUnderReplicated:
+	case scenario.AvoidUnderReplicated:
 		q := &k.acc.partitions[part]
 		switch {
 		case !k.available(part):
@@ -233,7 +233,7 @@ func (k *picker) bestRank() int {
 // mustLeave reports whether the sticky partition is left before its bytes are
 // full: a wrapper leaves for a better one, kgo for one with a leader, Java stays.
 func (k *picker) mustLeave(part int32) bool {
-	if k.client == scenarios.Java && k.partitioner == scenarios.DefaultPartitioner {
+	if k.client == scenario.Java && k.partitioner == scenario.DefaultPartitioner {
 		return false
 	}
 	rank := k.rank(part)

@@ -5,19 +5,19 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // partitioned is a producer with four partitions, all led, that have had
 // batches and have the given queues (in batches) and buffered records.
-func partitioned(t *testing.T, client scenarios.Client, queues []int32) *Producer {
+func partitioned(t *testing.T, client scenario.Client, queues []int32) *Producer {
 	t.Helper()
 	o := Options{
-		Client: client, Partitioner: scenarios.DefaultPartitioner, Config: javaConfig(),
+		Client: client, Partitioner: scenario.DefaultPartitioner, Config: javaConfig(),
 		Partitions: len(queues), Brokers: 1, ID: 1, Stream: rng.New(3, "partitioner", "choices"),
 	}
-	if client == scenarios.FranzGo {
+	if client == scenario.FranzGo {
 		o.Config = kgoConfig()
 	}
 	p := New(o)
@@ -56,13 +56,13 @@ func checkShares(t *testing.T, pick func() int32, shares []float64) {
 // 0, 3 and 1 give weights of 4, 1 and 3.
 func TestJavaPicksByQueueLength(t *testing.T) {
 	t.Parallel()
-	p := partitioned(t, scenarios.Java, []int32{0, 3, 1})
+	p := partitioned(t, scenario.Java, []int32{0, 3, 1})
 	checkShares(t, func() int32 { return p.picker(0).pickJava() }, []float64{4. / 8, 1. / 8, 3. / 8})
 
 	p.acc.setLeader(0, kafka.NoBroker) // then 1 and 3 of queues 3 and 1
 	checkShares(t, func() int32 { return p.picker(0).pickJava() }, []float64{0, 1. / 4, 3. / 4})
 
-	p = partitioned(t, scenarios.Java, []int32{0, 3, 1})
+	p = partitioned(t, scenario.Java, []int32{0, 3, 1})
 	p.acc.seen = 2 // one has had no batch yet
 	checkShares(t, func() int32 { return p.picker(0).pickJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 
@@ -72,7 +72,7 @@ func TestJavaPicksByQueueLength(t *testing.T) {
 
 func TestKgoPicksByInverseBacklog(t *testing.T) {
 	t.Parallel()
-	p := partitioned(t, scenarios.FranzGo, []int32{0, 3, 1}) // weights 1, 1/4, 1/2
+	p := partitioned(t, scenario.FranzGo, []int32{0, 3, 1}) // weights 1, 1/4, 1/2
 	checkShares(t, func() int32 { return p.picker(0).pickKgo() }, []float64{4. / 7, 1. / 7, 2. / 7})
 	p.acc.partitions[0].loadError = true
 	checkShares(t, func() int32 { return p.picker(0).pickKgo() }, []float64{0, 1. / 3, 2. / 3})

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -21,9 +21,9 @@ import (
 
 // Options is what a Producer is made of.
 type Options struct {
-	Client      scenarios.Client
-	Partitioner scenarios.Partitioner
-	Config      scenarios.ProducerConfig
+	Client      scenario.Client
+	Partitioner scenario.Partitioner
+	Config      scenario.ProducerConfig
 	Partitions  int   // of the topic, at least 1, with those that it gets later
 	Known       int   // of them, when the client starts; 0: all
 	Brokers     int   // ids 1..Brokers
@@ -39,7 +39,7 @@ type Options struct {
 // A Producer is one client instance that writes to one topic: its buffer, its
 // partitioner, its requests in flight, its retries and what it knows of the
 // cluster. It has the habits of the Java client or of franz-go (kgo), as
-// scenarios.Client says.
+// scenario.Client says.
 //
 // It is a pure machine: each input has the time, and appends what follows to
 // out and returns it. The caller's duties:
@@ -68,9 +68,9 @@ type Options struct {
 // BuiltInPartitioner, TransactionManager}.java, NetworkClient.java,
 // Metadata.java; franz-go pkg/kgo/{sink, producer, metadata, partitioner}.go.
 type Producer struct {
-	config      *scenarios.ProducerConfig // never changed, so that its parts share it
-	client      scenarios.Client
-	partitioner scenarios.Partitioner
+	config      *scenario.ProducerConfig // never changed, so that its parts share it
+	client      scenario.Client
+	partitioner scenario.Partitioner
 	rng         rng.Stream
 	dead        bool
 
@@ -98,7 +98,7 @@ func New(o Options) *Producer {
 		config: &o.Config, client: o.Client, partitioner: o.Partitioner, rng: o.Stream, known: o.Known,
 		acc:         newAccumulator(o.Client, &o.Config, o.Partitions, o.Brokers),
 		connections: connections{client: o.Client, config: &o.Config, brokers: make([]producerBroker, o.Brokers+1)},
-		sequences:   sequences{on: o.Config.Idempotence && o.Client == scenarios.Java},
+		sequences:   sequences{on: o.Config.Idempotence && o.Client == scenario.Java},
 	}
 	if o.Known == 0 {
 		p.known = o.Partitions
@@ -231,7 +231,7 @@ func (p *Producer) deadline(now sim.Time) sim.Time {
 	if b := p.acc.lingering.head; b != NoBatch {
 		at = min(at, p.acc.batches[b].lingerFrom.Add(p.config.Linger))
 	}
-	if b := p.acc.born.head; b != NoBatch && p.client == scenarios.Java {
+	if b := p.acc.born.head; b != NoBatch && p.client == scenario.Java {
 		at = min(at, p.acc.batches[b].Created.Add(p.config.DeliveryTimeout))
 	}
 	if p.waiting.length > 0 {
@@ -262,12 +262,12 @@ func (p *Producer) jitter(base, most time.Duration, attempts int32) time.Duratio
 // BackOff is 2^attempts times base with ±20 %, at most most: the back-off of both
 // clients (ExponentialBackoff.java; kgo config.go defaultCfg). Java cuts before
 // and after the jitter, kgo after it.
-func BackOff(s *rng.Stream, client scenarios.Client, base, most time.Duration, attempts int32) time.Duration {
+func BackOff(s *rng.Stream, client scenario.Client, base, most time.Duration, attempts int32) time.Duration {
 	if base >= most {
 		return most
 	}
 	d := math.Ldexp(float64(base), int(max(attempts, 0)))
-	if client == scenarios.Java {
+	if client == scenario.Java {
 		d = min(d, float64(most))
 	}
 	return time.Duration(min(d*(0.8+0.4*s.Float64()), float64(most)))

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -39,7 +39,7 @@ func (c *connections) openRequest(now sim.Time, id kafka.BrokerID, d *drainedBat
 		id: ProduceRequestID(c.serial<<32 | int64(slot)), broker: id, first: d.first, count: d.count, sent: now,
 		prev: noRequest, next: c.freeRequest,
 	}
-	if c.config.Acks == scenarios.AcksNone {
+	if c.config.Acks == scenario.AcksNone {
 		c.freeRequest = slot
 		return r.id
 	}
@@ -80,7 +80,7 @@ func (c *connections) closeRequest(now sim.Time, slot int32) BatchID {
 		b.requestTail = r.prev
 	} else {
 		c.requests[r.next].prev = r.prev
-		if r.prev == noRequest && c.client == scenarios.FranzGo {
+		if r.prev == noRequest && c.client == scenario.FranzGo {
 			// kgo begins to read an answer, and to wait, when the one before has come.
 			// What it had written before a throttle began gets no more time for that.
 			next, begins := &c.requests[r.next], now

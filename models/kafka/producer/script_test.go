@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/kafkatest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -71,14 +71,14 @@ type producerScript struct {
 func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 	t.Helper()
 	o := Options{
-		Client: scenarios.Java, Partitioner: scenarios.DefaultPartitioner, Config: javaConfig(),
+		Client: scenario.Java, Partitioner: scenario.DefaultPartitioner, Config: javaConfig(),
 		Partitions: 2, Brokers: 2, ID: 100, Stream: rng.New(1, "script", "choices"),
 	}
 	if d.HasArg("client") {
 		var client string
 		d.ScanArgs(t, "client", &client)
 		if client == "kgo" {
-			o.Client, o.Config = scenarios.FranzGo, kgoConfig()
+			o.Client, o.Config = scenario.FranzGo, kgoConfig()
 		}
 	}
 	cold := false
@@ -96,9 +96,9 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 		case "brokers":
 			o.Brokers = kafkatest.Number(t, value)
 		case "partitioner":
-			o.Partitioner = map[string]scenarios.Partitioner{
-				"default": scenarios.DefaultPartitioner, "avoid_unavailable": scenarios.AvoidUnavailable,
-				"avoid_under_replicated": scenarios.AvoidUnderReplicated,
+			o.Partitioner = map[string]scenario.Partitioner{
+				"default": scenario.DefaultPartitioner, "avoid_unavailable": scenario.AvoidUnavailable,
+				"avoid_under_replicated": scenario.AvoidUnderReplicated,
 			}[value]
 		default:
 			setProducer(t, &o.Config, a.Key, value)
@@ -121,12 +121,12 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 }
 
 // setProducer gives a setting that the scripts use a value.
-func setProducer(t *testing.T, c *scenarios.ProducerConfig, key, value string) {
+func setProducer(t *testing.T, c *scenario.ProducerConfig, key, value string) {
 	t.Helper()
 	switch key {
 	case "acks":
-		c.Acks = map[string]scenarios.Acks{"0": scenarios.AcksNone, "1": scenarios.AcksLeader, "all": scenarios.AcksAll}[value]
-		c.Idempotence = c.Idempotence && c.Acks == scenarios.AcksAll
+		c.Acks = map[string]scenario.Acks{"0": scenario.AcksNone, "1": scenario.AcksLeader, "all": scenario.AcksAll}[value]
+		c.Idempotence = c.Idempotence && c.Acks == scenario.AcksAll
 	case "idempotence":
 		c.Idempotence = value == "on"
 	case "linger":

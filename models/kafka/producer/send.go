@@ -2,7 +2,7 @@ package producer
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -43,7 +43,7 @@ func (p *Producer) sendTo(now sim.Time, id kafka.BrokerID, out []Effect) []Effec
 		}
 		b.drainedAt = now
 		var drained drainedBatches
-		if p.client == scenarios.FranzGo {
+		if p.client == scenario.FranzGo {
 			drained, out = p.drainKgo(now, id, out)
 		} else {
 			drained = p.drainJava(now, id)
@@ -77,7 +77,7 @@ func (p *Producer) drainJava(now sim.Time, id kafka.BrokerID) drainedBatches {
 		p.acc.noteLeader(q, &p.acc.batches[head])
 		p.acc.take(&d, head)
 		p.sequences.sequence(&p.acc, q, head)
-		q.muted = p.config.MaxInFlight == 1 && p.config.Acks != scenarios.AcksNone
+		q.muted = p.config.MaxInFlight == 1 && p.config.Acks != scenario.AcksNone
 		p.acc.refresh(now, part)
 	}
 	b.drainFrom = p.acc.ledBy(id).previous(start)
@@ -90,7 +90,7 @@ func (p *Producer) dispatch(now sim.Time, id kafka.BrokerID, d drainedBatches, o
 		Kind: SendProduce, Broker: id, Request: p.connections.openRequest(now, id, &d), Batch: d.first, Count: d.count,
 		Bytes: d.bytes, Timeout: p.config.RequestTimeout,
 	})
-	if p.config.Acks == scenarios.AcksNone {
+	if p.config.Acks == scenario.AcksNone {
 		return p.acc.assumeDelivered(d.first, out)
 	}
 	for batch := d.first; batch != NoBatch; batch = p.acc.batches[batch].Next {
@@ -124,7 +124,7 @@ func (p *Producer) OnProduceResponse(now sim.Time, r ProduceRequestID, results [
 	p.acc.sweep()
 	broker := p.connections.requests[slot].broker
 	first := p.connections.closeRequest(now, slot)
-	if p.client == scenarios.FranzGo {
+	if p.client == scenario.FranzGo {
 		out = p.answeredKgo(now, broker, first, results, out)
 	} else {
 		out = p.answeredJava(now, first, results, out)

@@ -10,7 +10,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -26,7 +26,7 @@ type Book struct {
 type counted struct{ produced, fetched, worked rate }
 
 // NewBook returns an empty one.
-func NewBook(c *scenarios.Cluster) *Book {
+func NewBook(c *scenario.Cluster) *Book {
 	return &Book{windows: windows{c.Config.QuotaWindows, c.Config.QuotaWindow}, brokers: len(c.Brokers), named: map[string]int{}}
 }
 
@@ -39,7 +39,7 @@ func (b *Book) Restart(broker int) {
 
 // A Client is the instances of a producer, or the members of a group.
 type Client struct {
-	limits  *scenarios.Quota
+	limits  *scenario.Quota
 	windows windows
 	account []counted
 	until   sim.Time      // some broker holds it back
@@ -47,7 +47,7 @@ type Client struct {
 }
 
 // Client opens the account of a quota, or joins it.
-func (b *Book) Client(q *scenarios.Quota) *Client {
+func (b *Book) Client(q *scenario.Quota) *Client {
 	at, known := b.named[q.Of]
 	if !known {
 		at, b.accounts = len(b.accounts), append(b.accounts, make([]counted, b.brokers))

@@ -4,20 +4,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 func book() *Book {
-	return NewBook(&scenarios.Cluster{Brokers: make([]scenarios.Broker, 2), Config: scenarios.BrokerConfig{QuotaWindows: 11, QuotaWindow: time.Second}})
+	return NewBook(&scenario.Cluster{Brokers: make([]scenario.Broker, 2), Config: scenario.BrokerConfig{QuotaWindows: 11, QuotaWindow: time.Second}})
 }
 
 func noWork(int64) time.Duration { return 0 }
 
 // TestThrottleTime: a client that has been quiet may send ten windows' worth, and waits for what is beyond.
 func TestThrottleTime(t *testing.T) {
-	b, q := book(), &scenarios.Quota{Of: "user a", Produce: 1000}
-	one, other, stranger := b.Client(q), b.Client(q), b.Client(&scenarios.Quota{Of: "user b", Produce: 1000})
+	b, q := book(), &scenario.Quota{Of: "user a", Produce: 1000}
+	one, other, stranger := b.Client(q), b.Client(q), b.Client(&scenario.Quota{Of: "user b", Produce: 1000})
 	for _, step := range []struct {
 		what   string
 		client *Client
@@ -48,7 +48,7 @@ func TestThrottleTime(t *testing.T) {
 
 // TestRefusedFetchDoesNotCount: its answer is empty.
 func TestRefusedFetchDoesNotCount(t *testing.T) {
-	c := book().Client(&scenarios.Quota{Of: "group g", Fetch: 1000})
+	c := book().Client(&scenario.Quota{Of: "group g", Fetch: 1000})
 	got := [...]time.Duration{c.Fetched(0, 0, 8000, noWork), c.Fetched(0, 0, 5000, noWork), c.Fetched(0, 0, 2000, noWork)}
 	if got != [...]time.Duration{0, 3 * time.Second, 0} || c.FetchLimit() != 10_000 {
 		t.Errorf("throttled for %v; an answer has %d bytes at most", got, c.FetchLimit())
@@ -57,7 +57,7 @@ func TestRefusedFetchDoesNotCount(t *testing.T) {
 
 // TestTimeOfThreads: 10 % are a second in ten; nobody waits for more than a window at a time, nor with acks=0.
 func TestTimeOfThreads(t *testing.T) {
-	c := book().Client(&scenarios.Quota{Of: "producer p", Request: 10})
+	c := book().Client(&scenario.Quota{Of: "producer p", Request: 10})
 	work := func(d time.Duration, answered bool) time.Duration { return c.Produced(0, 0, 1, d, answered) }
 	got := [...]time.Duration{work(time.Hour, false), work(time.Second, true), work(50*time.Millisecond, true), work(time.Second, true)}
 	if got != [...]time.Duration{0, 0, 500 * time.Millisecond, time.Second} {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Cast is who takes part, and how it is numbered. Nodes are numbered brokers first
@@ -27,7 +27,7 @@ type Partition struct {
 	Replicas []int32 // brokers (from 0) in the order of the assignment
 	Start    State   // before anything happened
 
-	RetryOf *scenarios.Topic // for a partition of a retry topic, the topic whose settings it has; else nil
+	RetryOf *scenario.Topic // for a partition of a retry topic, the topic whose settings it has; else nil
 }
 
 // A Producer is one instance of a producer.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Nobody is no node, no batch, no broker.
@@ -16,7 +16,7 @@ const Nobody int32 = -1
 // A Story is one replication. Every list is in order of time. Times count from the
 // scenario's time 0; what came before it has a negative one.
 type Story struct {
-	Spec        *scenarios.Spec
+	Spec        *scenario.Spec
 	Replication int
 	End         time.Duration // when the replication ended
 	Limited     bool          // there was more than the recorder had room for: traffic is missing

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Format is the number of the file's format (CONTRIBUTING.md).
@@ -16,9 +16,9 @@ const Format = 1
 // A Run is what all parts of a run have in common.
 type Run struct {
 	Header       result.Header
-	Warnings     []string         // of the scenario alone
-	Files        []scenarios.File // that the scenario reads
-	Replications int              // of all parts together
+	Warnings     []string        // of the scenario alone
+	Files        []scenario.File // that the scenario reads
+	Replications int             // of all parts together
 }
 
 // A Span is replications from First to Last, both included; the first of all is 1.

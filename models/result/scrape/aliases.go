@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An mbean is a Yammer metric of a broker or controller, spelled as in JMX.
@@ -83,7 +83,7 @@ func Aliases() (all []Family) {
 		all = slices.Concat(all, m.attribute("Count", count), m.movingAverages(count.mapped(perSecond)))
 	}
 	handlers := mbean{"kafka_server_KafkaRequestHandlerPool", "RequestHandlerAvgIdlePercent"}
-	idle := Family{Job: scenarios.JobKafka, rows: ofBrokers(func(n *Node) Line { return n.HandlersIdle })}
+	idle := Family{Job: scenario.JobKafka, rows: ofBrokers(func(n *Node) Line { return n.HandlersIdle })}
 	return slices.Concat(all,
 		handlers.movingAverages(idle),
 		handlers.attribute("MeanRate", find(handlers.prefix+"_RequestHandlerAvgIdle_Percent")),
@@ -195,7 +195,7 @@ func idleNanoseconds(c Clock, idle Line) Line {
 // mskLag returns the consumer lag that Amazon MSK's brokers export, given the lag by group, topic and
 // partition.
 func mskLag(lag Family) []Family {
-	lag.Name, lag.Job, lag.Labels = "kafka_consumer_group_ConsumerLagMetrics_Value", scenarios.JobKafka, []string{"groupId", "topic", "partition"}
+	lag.Name, lag.Job, lag.Labels = "kafka_consumer_group_ConsumerLagMetrics_Value", scenario.JobKafka, []string{"groupId", "topic", "partition"}
 	total, highest := lag, lag
 	total.rows = byTopic(lag.rows)
 	highest.rows = func(e *Exposition) (all []row) {

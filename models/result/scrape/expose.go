@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Epoch is when a run begins by Prometheus' clock, for rules that ask for the time: 2024-01-01, a Monday, at 00:00 UTC.
@@ -15,7 +15,7 @@ const Epoch = 1_704_067_200 * time.Second
 
 // A Series is a line with the labels that Prometheus gives it, but for its name. Of two with one name the later counts.
 type Series struct {
-	Labels []scenarios.Label
+	Labels []scenario.Label
 	Line   Line
 }
 
@@ -77,7 +77,7 @@ func (e *Exposition) Series(f *Family) []Series {
 		}
 		labels := e.target(cmp.Or(r.job, f.Job), &r)
 		for i, v := range r.values {
-			labels = append(labels, scenarios.Label{Name: f.Labels[i], Value: v})
+			labels = append(labels, scenario.Label{Name: f.Labels[i], Value: v})
 		}
 		all = append(all, Series{labels, r.line})
 	}
@@ -85,10 +85,10 @@ func (e *Exposition) Series(f *Family) []Series {
 }
 
 // ClusterName is what labels call a cluster.
-func ClusterName(c *scenarios.Cluster) string { return cmp.Or(c.Name, "main") }
+func ClusterName(c *scenario.Cluster) string { return cmp.Or(c.Name, "main") }
 
 // strimziName is the name of a cluster's Kafka resource.
-func strimziName(c *scenarios.Cluster) string {
+func strimziName(c *scenario.Cluster) string {
 	if c.Strimzi != nil && c.Strimzi.Cluster != "" {
 		return c.Strimzi.Cluster
 	}
@@ -114,7 +114,7 @@ func (e *Exposition) claim(broker int) string {
 
 // target are the labels of who exposes a row: Prometheus' own, those of its operator, and those of Strimzi's PodMonitor.
 // Strimzi has its exporters listen on port 9404.
-func (e *Exposition) target(job string, r *row) []scenarios.Label {
+func (e *Exposition) target(job string, r *row) []scenario.Label {
 	c := &e.Spec.Clusters[r.cluster]
 	part, namespace := strimziName(c)+"-"+job, "kafka"
 	if c.Strimzi != nil {
@@ -124,7 +124,7 @@ func (e *Exposition) target(job string, r *row) []scenarios.Label {
 	if r.node != exporter {
 		pod = e.pod(r.node)
 	}
-	labels := []scenarios.Label{
+	labels := []scenario.Label{
 		{Name: "job", Value: e.Spec.Scrape.Job(job)},
 		{Name: "instance", Value: pod + ":9404"},
 		{Name: "pod", Value: pod},
@@ -134,14 +134,14 @@ func (e *Exposition) target(job string, r *row) []scenarios.Label {
 		{Name: "strimzi_io_cluster", Value: strimziName(c)},
 		{Name: "strimzi_io_name", Value: part},
 	}
-	if r.node != exporter && job == scenarios.JobKafka {
+	if r.node != exporter && job == scenario.JobKafka {
 		n := &e.Nodes[r.node]
 		labels = append(labels,
-			scenarios.Label{Name: "strimzi_io_kind", Value: "Kafka"},
-			scenarios.Label{Name: "strimzi_io_component_type", Value: "kafka"},
-			scenarios.Label{Name: "strimzi_io_pool_name", Value: c.Pod(n.ID, n.Broker).Pool},
-			scenarios.Label{Name: "strimzi_io_broker_role", Value: strconv.FormatBool(n.Broker)},
-			scenarios.Label{Name: "strimzi_io_controller_role", Value: strconv.FormatBool(n.Controller)},
+			scenario.Label{Name: "strimzi_io_kind", Value: "Kafka"},
+			scenario.Label{Name: "strimzi_io_component_type", Value: "kafka"},
+			scenario.Label{Name: "strimzi_io_pool_name", Value: c.Pod(n.ID, n.Broker).Pool},
+			scenario.Label{Name: "strimzi_io_broker_role", Value: strconv.FormatBool(n.Broker)},
+			scenario.Label{Name: "strimzi_io_controller_role", Value: strconv.FormatBool(n.Controller)},
 		)
 	}
 	return append(labels, e.Spec.Scrape.Labels...)

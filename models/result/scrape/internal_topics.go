@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/moves"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -42,16 +42,16 @@ func AddInternalTopics[B moves.ID](r *Run, seed uint64, place Placer[B]) {
 			racks = append(racks, b.Rack)
 		}
 		add := func(name string, partitions, replicationFactor, minISR int) {
-			if replicationFactor > len(racks) || slices.ContainsFunc(r.Spec.Topics, func(t scenarios.Topic) bool { return t.Name == name }) {
+			if replicationFactor > len(racks) || slices.ContainsFunc(r.Spec.Topics, func(t scenario.Topic) bool { return t.Name == name }) {
 				return
 			}
 			// The batch model places the partitions that it simulates with the same random stream.
 			draws := rng.New(seed, "topic/"+name, "placement")
 			placed := place(racks, partitions, replicationFactor, draws.IntN)
-			r.internal = append(r.internal, internalTopic{name, c, scenarios.EffectiveMinISR(minISR, replicationFactor), placements(r, c, firstNode, placed)})
+			r.internal = append(r.internal, internalTopic{name, c, scenario.EffectiveMinISR(minISR, replicationFactor), placements(r, c, firstNode, placed)})
 		}
 		config := &cluster.Config
-		if slices.ContainsFunc(r.Spec.Groups, func(g scenarios.Group) bool { return g.Cluster == c }) {
+		if slices.ContainsFunc(r.Spec.Groups, func(g scenario.Group) bool { return g.Cluster == c }) {
 			add("__consumer_offsets", config.OffsetsPartitions, config.OffsetsReplicationFactor, config.OffsetsMinInsyncReplicas)
 		}
 		if hasTransactions(r.Spec, c) {
@@ -62,12 +62,12 @@ func AddInternalTopics[B moves.ID](r *Run, seed uint64, place Placer[B]) {
 }
 
 // hasTransactions reports whether a producer or a group writes to a cluster in transactions.
-func hasTransactions(spec *scenarios.Spec, cluster int) bool {
-	transactional := func(p scenarios.Producer) bool {
+func hasTransactions(spec *scenario.Spec, cluster int) bool {
+	transactional := func(p scenario.Producer) bool {
 		return p.Config.Transactional && spec.Topics[p.Topic].Cluster == cluster
 	}
 	return slices.ContainsFunc(spec.Producers, transactional) ||
-		slices.ContainsFunc(spec.Groups, func(g scenarios.Group) bool { return g.Writer != nil && transactional(*g.Writer) })
+		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Writer != nil && transactional(*g.Writer) })
 }
 
 // placements returns where the partitions of an internal topic are during a run. Only remove_broker
@@ -83,13 +83,13 @@ func placements[B moves.ID](r *Run, cluster, firstNode int, placed [][]B) (all [
 		all = append(all, placement{from, replicas})
 	}
 	add(0)
-	removals := slices.DeleteFunc(slices.Clone(r.Spec.Faults), func(f scenarios.Fault) bool {
-		return f.Kind != scenarios.RemoveBroker || f.Target.Cluster != cluster
+	removals := slices.DeleteFunc(slices.Clone(r.Spec.Faults), func(f scenario.Fault) bool {
+		return f.Kind != scenario.RemoveBroker || f.Target.Cluster != cluster
 	})
-	slices.SortStableFunc(removals, func(a, b scenarios.Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(removals, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed)) // an index beyond the scenario's topics is an internal one
 	for i := range removals {
-		for p, to := range scenarios.Reassigned(r.Spec, &removals[i], placed, topics) {
+		for p, to := range scenario.Reassigned(r.Spec, &removals[i], placed, topics) {
 			if to != nil {
 				placed[p] = to
 			}
@@ -146,8 +146,8 @@ func (e *Exposition) reelected(broker int, inSync Line) Line {
 	due := time.Duration(math.MinInt64)
 	for k := range e.Count {
 		if inSync.At(k) == 0 {
-			due = scenarios.Forever
-		} else if due == scenarios.Forever && config.AutoLeaderRebalance {
+			due = scenario.Forever
+		} else if due == scenario.Forever && config.AutoLeaderRebalance {
 			due = e.At(k).Truncate(config.LeaderImbalanceInterval) + config.LeaderImbalanceInterval
 		}
 		l.Add(k, Flag(e.At(k) >= due))

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Default timeouts and intervals of kafka_exporter and of the Prometheus that scrapes it.
@@ -20,8 +20,8 @@ const (
 // it is paused, its machine is lost, or the network drops their packets. Times are relative to the
 // start of the run.
 type Stall struct {
-	From, To time.Duration // To is exclusive, and scenarios.Forever if the stall does not end
-	Fenced   time.Duration // when the controllers fenced the broker; scenarios.Forever if they did not
+	From, To time.Duration // To is exclusive, and scenario.Forever if the stall does not end
+	Fenced   time.Duration // when the controllers fenced the broker; scenario.Forever if they did not
 }
 
 func (s Stall) contains(at time.Duration) bool { return s.From <= at && at < s.To }
@@ -157,14 +157,14 @@ func describedMembers(ofKIP848 float64) rows {
 }
 
 // consumerProtocolSince returns when a group becomes a KIP-848 group: before the run, when the first
-// migrated consumer joins, or never (scenarios.Forever).
-func consumerProtocolSince(spec *scenarios.Spec, group int) time.Duration {
-	g, since := &spec.Groups[group], scenarios.Forever
-	if g.Protocol == scenarios.ConsumerProtocol {
+// migrated consumer joins, or never (scenario.Forever).
+func consumerProtocolSince(spec *scenario.Spec, group int) time.Duration {
+	g, since := &spec.Groups[group], scenario.Forever
+	if g.Protocol == scenario.ConsumerProtocol {
 		return -Past
 	}
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; f.Protocol != 0 && f.Target.Group == group && f.Duration != scenarios.Forever {
+		if f := &spec.Faults[i]; f.Protocol != 0 && f.Target.Group == group && f.Duration != scenario.Forever {
 			since = min(since, f.At+f.Duration+g.Startup)
 		}
 	}

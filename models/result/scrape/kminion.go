@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // minionUp is kminion_exporter_up. KMinion reports 0 if a single request of a collection fails: for
@@ -31,13 +31,13 @@ func (e *Exposition) minionUp() (all []row) {
 	return all
 }
 
-// removalTime returns when the removal of a broker from its cluster starts, or scenarios.Forever.
+// removalTime returns when the removal of a broker from its cluster starts, or scenario.Forever.
 func (r *Run) removalTime(n *Node) time.Duration {
-	i := slices.IndexFunc(r.Spec.Faults, func(f scenarios.Fault) bool {
-		return f.Kind == scenarios.RemoveBroker && f.Target.Cluster == n.Cluster && f.Target.Node == n.ID
+	i := slices.IndexFunc(r.Spec.Faults, func(f scenario.Fault) bool {
+		return f.Kind == scenario.RemoveBroker && f.Target.Cluster == n.Cluster && f.Target.Node == n.ID
 	})
 	if i < 0 {
-		return scenarios.Forever
+		return scenario.Forever
 	}
 	return r.Spec.Faults[i].At
 }

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Family is one thing under the name that an exporter has for it.
@@ -23,7 +23,7 @@ func GroupLabels() []string {
 }
 
 // StreamLabels are those that tell whose matter an alert is, and not where in the cluster it shows.
-func StreamLabels(spec *scenarios.Spec) []string {
+func StreamLabels(spec *scenario.Spec) []string {
 	all := append(GroupLabels(), "topic", "topic_name", "client_id")
 	if len(spec.Clusters) > 1 {
 		all = append(all, "cluster")
@@ -35,9 +35,9 @@ func StreamLabels(spec *scenarios.Spec) []string {
 func Families() []Family {
 	return slices.Concat(
 		[]Family{{Name: "up", Meaning: "1 if the scrape succeeded; 0 for a broker that is down or paused, and for kafka_exporter while it hangs", rows: (*Exposition).up}},
-		of(scenarios.JobKafka, brokerFamilies()), of(scenarios.JobKafka, controllerFamilies()), of(scenarios.JobExporter, whileExporterIsUp(exporterFamilies())),
-		of(scenarios.JobBurrow, burrowFamilies()), of(scenarios.JobMinion, minionFamilies()), of(scenarios.JobKubelet, kubeletFamilies()),
-		of(scenarios.JobClients, []Family{
+		of(scenario.JobKafka, brokerFamilies()), of(scenario.JobKafka, controllerFamilies()), of(scenario.JobExporter, whileExporterIsUp(exporterFamilies())),
+		of(scenario.JobBurrow, burrowFamilies()), of(scenario.JobMinion, minionFamilies()), of(scenario.JobKubelet, kubeletFamilies()),
+		of(scenario.JobClients, []Family{
 			{Name: kafkas("records.acked", "producer") + "_total", Labels: []string{"client_id"}, Meaning: "records that a producer had acknowledged", rows: (*Exposition).sent},
 		}),
 	)
@@ -53,8 +53,8 @@ func of(job string, families []Family) []Family {
 
 // kafkas is Kafka's name for a metric of the catalogue with a label, under which `run --metrics` writes it too.
 func kafkas(metric, label string) string {
-	m, _ := scenarios.TimeLine(metric)
-	return m.Kafka[slices.IndexFunc(m.Kafka, func(k scenarios.KafkaName) bool { return k.Of == label || k.Of == "*" })].Name
+	m, _ := scenario.TimeLine(metric)
+	return m.Kafka[slices.IndexFunc(m.Kafka, func(k scenario.KafkaName) bool { return k.Of == label || k.Of == "*" })].Name
 }
 
 // brokerFamilies are MBeans as the JMX exporter names them, by the rules of its example for Kafka and by those of

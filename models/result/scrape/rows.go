@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // rows makes those of a family.
@@ -55,11 +55,11 @@ func compared(a, b Line, holds func(a, b float64) bool) Line {
 
 func (e *Exposition) up() (all []row) {
 	for i := range e.Nodes {
-		all = append(all, row{node: i, cluster: e.Nodes[i].Cluster, line: e.Nodes[i].Up, job: scenarios.JobKafka})
+		all = append(all, row{node: i, cluster: e.Nodes[i].Cluster, line: e.Nodes[i].Up, job: scenario.JobKafka})
 	}
 	for c := range e.Spec.Clusters {
-		all = append(all, row{node: exporter, cluster: c, line: e.exporters[c].up, job: scenarios.JobExporter})
-		for _, job := range []string{scenarios.JobBurrow, scenarios.JobMinion} {
+		all = append(all, row{node: exporter, cluster: c, line: e.exporters[c].up, job: scenario.JobExporter})
+		for _, job := range []string{scenario.JobBurrow, scenario.JobMinion} {
 			all = append(all, row{node: exporter, cluster: c, line: Flat(1), job: job})
 		}
 	}
@@ -206,12 +206,12 @@ func takenIn(bytes bool) rows {
 }
 
 // RecordBytes is the mean size of a topic's records in its log, or of all producers' records if the topic gets none.
-func RecordBytes(spec *scenarios.Spec, topic int) float64 {
+func RecordBytes(spec *scenario.Spec, topic int) float64 {
 	inflows := spec.Inflows(topic)
 	if len(inflows) == 0 {
 		for i := range spec.Producers {
 			p := &spec.Producers[i]
-			inflows = append(inflows, scenarios.Inflow{Producer: p, Share: 1, RecordSize: float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
+			inflows = append(inflows, scenario.Inflow{Producer: p, Share: 1, RecordSize: float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
 		}
 	}
 	var bytes, records float64

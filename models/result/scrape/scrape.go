@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -26,7 +26,7 @@ type Clock struct {
 const grain = 50 * time.Millisecond
 
 // NewClock draws the phase of a run's scrapes: a fault does not wait for one.
-func NewClock(spec *scenarios.Spec, seed uint64) Clock {
+func NewClock(spec *scenario.Spec, seed uint64) Clock {
 	step := spec.Scrape.Every()
 	draws := rng.New(seed, "prometheus", "phase")
 	c := Clock{Start: draws.UniformDuration(0, min(step, spec.Duration)-1).Truncate(grain) - step, Step: step}
@@ -39,14 +39,14 @@ func (c Clock) At(k int) time.Duration { return c.Start + time.Duration(k)*c.Ste
 
 // From is the first scrape at a time of the run or after it.
 func (c Clock) From(at time.Duration) int {
-	return int((min(at, scenarios.Forever/2) - c.Start + c.Step - 1) / c.Step)
+	return int((min(at, scenario.Forever/2) - c.Start + c.Step - 1) / c.Step)
 }
 
 // mostSamples is how many committed offsets of a run are kept, in 1 GiB.
 const mostSamples = 1 << 27
 
 // Affordable says why a scenario's scrapes do not fit into memory.
-func Affordable(spec *scenarios.Spec) error {
+func Affordable(spec *scenario.Spec) error {
 	read := len(spec.Topics)
 	for g := range spec.Groups {
 		for _, t := range spec.Groups[g].Topics {
@@ -62,7 +62,7 @@ func Affordable(spec *scenarios.Spec) error {
 
 // A Run is how everything stood at the scrapes of one replication. A flowing line answers for scrapes before 0 too.
 type Run struct {
-	Spec *scenarios.Spec // with the faults that the replication has drawn
+	Spec *scenario.Spec // with the faults that the replication has drawn
 	Clock
 	Nodes      []Node      // the brokers through all clusters, then dedicated controllers
 	Partitions []Partition // by topic and number
@@ -152,7 +152,7 @@ const Past = 8 * 24 * time.Hour
 
 // FirstFault is when the first fault begins; false: the load is over before any does.
 func (r *Run) FirstFault() (time.Duration, bool) {
-	first := scenarios.Forever
+	first := scenario.Forever
 	for i := range r.Spec.Faults {
 		first = min(first, r.Spec.Faults[i].At)
 	}
@@ -210,11 +210,11 @@ func (r *Run) Broken() []Span {
 }
 
 // lasts is how long a fault does by its own keys.
-func (r *Run) lasts(f *scenarios.Fault) time.Duration {
+func (r *Run) lasts(f *scenario.Fault) time.Duration {
 	switch {
-	case f.Kind != scenarios.RollingRestart:
+	case f.Kind != scenario.RollingRestart:
 		return f.Duration
-	case f.Target.Kind == scenarios.TargetMember:
+	case f.Target.Kind == scenario.TargetMember:
 		g := &r.Spec.Groups[f.Target.Group]
 		return time.Duration(g.MostPods()) * (f.Duration + g.Startup + f.Pause)
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestSeriesPage holds docs/series.md to the table of names. GOLDEN=update writes it again.
@@ -47,7 +47,7 @@ func TestSeriesPage(t *testing.T) {
 // TestWhatIsExportedCanBeAlertedOn: a name that `run --metrics` writes is one that rules see.
 func TestWhatIsExportedCanBeAlertedOn(t *testing.T) {
 	t.Parallel()
-	for _, m := range scenarios.Metrics() {
+	for _, m := range scenario.Metrics() {
 		for _, k := range m.Kafka {
 			if !slices.ContainsFunc(scrape.Families(), func(f scrape.Family) bool { return strings.TrimSuffix(f.Name, "_total") == k.Name }) {
 				t.Errorf("no family is called %s", k.Name)

@@ -3,7 +3,7 @@ package tally
 import (
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Label is a label as a metric's name has it.
@@ -15,7 +15,7 @@ func within(cluster, key, value string) string {
 }
 
 // brokerLabels are those of all brokers, one cluster after the other.
-func brokerLabels(spec *scenarios.Spec) []string {
+func brokerLabels(spec *scenario.Spec) []string {
 	var labels []string
 	for i := range spec.Clusters {
 		c := &spec.Clusters[i]
@@ -33,7 +33,7 @@ func brokerLabels(spec *scenarios.Spec) []string {
 
 // topicLabels are those of all topics: a name that several clusters have is told with its
 // cluster.
-func topicLabels(spec *scenarios.Spec) []string {
+func topicLabels(spec *scenario.Spec) []string {
 	named := make(map[string]int, len(spec.Topics))
 	for i := range spec.Topics {
 		named[spec.Topics[i].Name]++

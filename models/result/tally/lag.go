@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // MostLagLines is how many partitions that groups read have a line of the committed lag
@@ -25,7 +25,7 @@ type lagShown struct{ group, topic, partition int }
 const allPartitions = -1
 
 // newLagLines places lines for the committed lag behind at others, and names them.
-func newLagLines(spec *scenarios.Spec, at int) (l lagLines, names []string) {
+func newLagLines(spec *scenario.Spec, at int) (l lagLines, names []string) {
 	l.at = at
 	if l.shown = shownLag(spec, true); l.shown == nil {
 		l.shown = shownLag(spec, false)
@@ -46,7 +46,7 @@ func newLagLines(spec *scenarios.Spec, at int) (l lagLines, names []string) {
 }
 
 // shownLag lists what groups read, by partition or by topic; nil where that is too much.
-func shownLag(spec *scenarios.Spec, each bool) []lagShown {
+func shownLag(spec *scenario.Spec, each bool) []lagShown {
 	var shown []lagShown
 	for g := range spec.Groups {
 		for _, t := range spec.Groups[g].Topics {

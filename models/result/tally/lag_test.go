@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestCommittedLagStaysLight: each partition that a group reads has a line, or each topic
@@ -20,9 +20,9 @@ func TestCommittedLagStaysLight(t *testing.T) {
 		{2, 2000, []string{"lag.committed{group=g,topic=t0}", "lag.committed{group=g,topic=t1}"}},
 		{MostLagLines + 1, 1, []string{"lag.committed{group=g}"}},
 	} {
-		spec := &scenarios.Spec{Clusters: make([]scenarios.Cluster, 1), Groups: []scenarios.Group{{Name: "g"}}}
+		spec := &scenario.Spec{Clusters: make([]scenario.Cluster, 1), Groups: []scenario.Group{{Name: "g"}}}
 		for i := range c.topics {
-			spec.Topics = append(spec.Topics, scenarios.Topic{Name: fmt.Sprint("t", i), Partitions: c.partitions})
+			spec.Topics = append(spec.Topics, scenario.Topic{Name: fmt.Sprint("t", i), Partitions: c.partitions})
 			spec.Groups[0].Topics = append(spec.Groups[0].Topics, i)
 		}
 		l := NewLines(spec)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -121,7 +121,7 @@ func (s *Sheet) ledger(l *list) {
 func (s *Sheet) speed(l *list, label string, of []int) {
 	acked, wait := int64(0), false
 	for _, p := range of {
-		if s.Spec.Producers[p].Arrivals == scenarios.AfterAck {
+		if s.Spec.Producers[p].Arrivals == scenario.AfterAck {
 			acked, wait = acked+s.Producers[p].Acked, true
 		}
 	}
@@ -217,13 +217,13 @@ func (l *list) reads(label string, of []Read) {
 
 // offered is for how long a topic's partitions were there to be written to, all together in ns.
 func (s *Sheet) offered(topic int) float64 {
-	var grows []*scenarios.Fault
+	var grows []*scenario.Fault
 	for i := range s.Spec.Faults {
-		if f := &s.Spec.Faults[i]; f.Kind == scenarios.AddPartitions && f.Topic == topic {
+		if f := &s.Spec.Faults[i]; f.Kind == scenario.AddPartitions && f.Topic == topic {
 			grows = append(grows, f)
 		}
 	}
-	slices.SortStableFunc(grows, func(a, b *scenarios.Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(grows, func(a, b *scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	count := s.Spec.Topics[topic].Partitions
 	sum := float64(s.Load) * float64(count)
 	for _, f := range grows {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Operations are the work that was done on a cluster, and how full its disks got. Times count from the start of the run.
@@ -22,13 +22,13 @@ type Task struct {
 }
 
 // TaskOf is that of a fault, not yet ended.
-func TaskOf(f *scenarios.Fault) Task {
-	return Task{fmt.Sprintf("the %s of line %d", f.Kind, f.Line), f.At, scenarios.Forever}
+func TaskOf(f *scenario.Fault) Task {
+	return Task{fmt.Sprintf("the %s of line %d", f.Kind, f.Line), f.At, scenario.Forever}
 }
 
 // Replacement is the task of an operator that replaces a broker at a time.
 func Replacement(at time.Duration) Task {
-	return Task{"the operator's replacement of a broker", at, scenarios.Forever}
+	return Task{"the operator's replacement of a broker", at, scenario.Forever}
 }
 
 // Use notes that a share of a disk is in use at a time, and reports whether it is full.
@@ -46,7 +46,7 @@ func (s *Sheet) operations(l *list) {
 	if s.Spec.MovesData() {
 		s.longest(l, "reassign.time", o.Moves)
 	}
-	if slices.ContainsFunc(s.Spec.Clusters, func(c scenarios.Cluster) bool { return c.Operator != nil }) {
+	if slices.ContainsFunc(s.Spec.Clusters, func(c scenario.Cluster) bool { return c.Operator != nil }) {
 		s.longest(l, "restart.time", o.Restarts)
 	}
 	if s.Spec.DisksHaveSize() {

@@ -1,6 +1,6 @@
 package tally
 
-import "github.com/kafkasim/kafkasim/scenarios"
+import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // Lines that every replication has, before those of the groups, which Lines places.
 const (
@@ -42,7 +42,7 @@ type Lines struct {
 }
 
 // NewLines names the lines of a scenario.
-func NewLines(spec *scenarios.Spec) Lines {
+func NewLines(spec *scenario.Spec) Lines {
 	l := Lines{
 		Names:  []string{"records.generated", "records.acked", "leaderless", "under_replicated"},
 		groups: len(spec.Groups),

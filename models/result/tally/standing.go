@@ -1,6 +1,6 @@
 package tally
 
-import "github.com/kafkasim/kafkasim/scenarios"
+import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // A Registered is what the controllers have registered of a partition, and who of its brokers
 // answers.
@@ -25,7 +25,7 @@ type Standing struct {
 func (r *Registered) Standing() Standing {
 	s := Standing{
 		Leaderless: !r.Led, UnderReplicated: r.InSync < r.Replicas-r.Adding,
-		UnderMinISR: r.InSync < scenarios.EffectiveMinISR(r.MinISR, r.Replicas),
+		UnderMinISR: r.InSync < scenario.EffectiveMinISR(r.MinISR, r.Replicas),
 	}
 	s.Unavailable = s.Leaderless || !r.Answers || r.All && (s.UnderMinISR || r.Silent)
 	return s

@@ -6,7 +6,7 @@ package tally
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -127,7 +127,7 @@ type Resource struct {
 
 // A Sheet is what one replication has counted.
 type Sheet struct {
-	Spec      *scenarios.Spec
+	Spec      *scenario.Spec
 	Load      time.Duration // how long writes were offered
 	Producers []Producer    // as in Spec.Producers
 	Bounded   bool          // their bounds are known

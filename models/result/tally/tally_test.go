@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -50,11 +50,11 @@ func sketch(values ...int64) *stats.Sketch {
 func TestWhatHasNoLabel(t *testing.T) {
 	t.Parallel()
 	s := tally.Sheet{
-		Spec: &scenarios.Spec{
-			Topics:    []scenarios.Topic{{Name: "a", Partitions: 2}, {Name: "b", Partitions: 1}},
-			Producers: []scenarios.Producer{{Name: "p"}, {Name: "q", Topic: 1}},
-			Groups:    []scenarios.Group{{Name: "g", Topics: []int{0, 1}}, {Name: "h", Topics: []int{1}}},
-			Faults:    []scenarios.Fault{{At: 4 * time.Second, Kind: scenarios.AddPartitions, Topic: 1, Partitions: 3}},
+		Spec: &scenario.Spec{
+			Topics:    []scenario.Topic{{Name: "a", Partitions: 2}, {Name: "b", Partitions: 1}},
+			Producers: []scenario.Producer{{Name: "p"}, {Name: "q", Topic: 1}},
+			Groups:    []scenario.Group{{Name: "g", Topics: []int{0, 1}}, {Name: "h", Topics: []int{1}}},
+			Faults:    []scenario.Fault{{At: 4 * time.Second, Kind: scenario.AddPartitions, Topic: 1, Partitions: 3}},
 		},
 		Load:      10 * time.Second,
 		Producers: []tally.Producer{{Records: tally.Records{Generated: 3}, Latency: sketch(1)}, {Records: tally.Records{Generated: 4, LostBuffer: 1, LostExpired: 1, Phantom: 1}, Latency: sketch(5, 9)}},

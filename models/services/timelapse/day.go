@@ -5,17 +5,17 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A Day is what services meet in one replication.
 type Day struct {
 	*Plan
-	Faults []scenarios.Fault // of all kinds, with those that it has drawn
+	Faults []scenario.Fault // of all kinds, with those that it has drawn
 	Seed   uint64
 	Acks   [][]time.Duration // by service: equally likely times of an acknowledgement; none: it waits for none
 	Waits  []Wait
@@ -95,7 +95,7 @@ func (d *Day) Published(o *Outcome, service int) *workload.Curve {
 // suddenly is when faults of services begin and end, and when waits begin; ascending.
 func (d *Day) suddenly() (at []sim.Time) {
 	for i := range d.Faults {
-		if f := &d.Faults[i]; f.Kind.Traits().Hits == scenarios.Services {
+		if f := &d.Faults[i]; f.Kind.Traits().Hits == scenario.Services {
 			at = append(at, sim.Time(f.At), sim.Time(f.At).Add(f.Duration))
 		}
 	}
@@ -142,9 +142,9 @@ func (d *Day) state(from, to sim.Time, peaks []float64) *State {
 }
 
 // broken are the faults of services that stand at a time.
-func (d *Day) broken(at sim.Time) (all []*scenarios.Fault) {
+func (d *Day) broken(at sim.Time) (all []*scenario.Fault) {
 	for i := range d.Faults {
-		if f := &d.Faults[i]; sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) && f.Kind.Traits().Hits == scenarios.Services {
+		if f := &d.Faults[i]; sim.Time(f.At) <= at && at < sim.Time(f.At).Add(f.Duration) && f.Kind.Traits().Hits == scenario.Services {
 			all = append(all, f)
 		}
 	}

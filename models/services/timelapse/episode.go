@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/services"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -16,7 +16,7 @@ type episode struct {
 	*walk
 	rig      *rig
 	stages   []stage
-	standing []*scenarios.Fault
+	standing []*scenario.Fault
 	ends     []ends
 	made     []float64 // requests by caller, each as so many as it stands for
 	spent    float64   // requests and records of the last stage
@@ -236,7 +236,7 @@ func (e *episode) stageOf(at sim.Time) (lapse int64, day sim.Time) {
 func (e *episode) ended(now, since sim.Time, caller int, how services.End) {
 	weight, made := e.stageOf(since)
 	took := now.Sub(since)
-	if weight > 0 && e.spec.Requests[caller].Timeout == scenarios.Forever && took > e.look {
+	if weight > 0 && e.spec.Requests[caller].Timeout == scenario.Forever && took > e.look {
 		var day sim.Time
 		weight, day = e.stageOf(now)
 		took = day.Sub(made)

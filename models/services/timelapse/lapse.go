@@ -19,13 +19,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A Plan is what all days of a scenario share. It is read-only.
 type Plan struct {
-	spec     *scenarios.Spec
+	spec     *scenario.Spec
 	curves   []*workload.Curve // of the requests
 	paths    [][]float64       // by caller and service: the calls that a request leads to
 	members  []int             // by group: how many call services at most
@@ -46,7 +46,7 @@ const (
 )
 
 // NewPlan prepares a scenario that has services.
-func NewPlan(spec *scenarios.Spec) *Plan {
+func NewPlan(spec *scenario.Spec) *Plan {
 	p := &Plan{spec: spec, cuts: []sim.Time{sim.Time(spec.Duration)}}
 	for i := range spec.Services {
 		p.look += 4 * (spec.Services[i].Time.Time + 2*spec.Services[i].Network) // a call is short beside it
@@ -60,7 +60,7 @@ func NewPlan(spec *scenarios.Spec) *Plan {
 		p.curves, p.paths = append(p.curves, workload.NewCurve(q.Rate, spec.Duration)), append(p.paths, spec.CallsBehind(q.To))
 		p.cuts = append(p.cuts, p.curves[i].Breaks()...)
 		try := q.Backoff.Seconds()
-		if q.Timeout != scenarios.Forever {
+		if q.Timeout != scenario.Forever {
 			try += q.Timeout.Seconds()
 		}
 		p.patience = max(p.patience, time.Duration(min(try*float64(q.Retries+1), spec.Duration.Seconds())*float64(time.Second)))
@@ -80,7 +80,7 @@ func NewPlan(spec *scenarios.Spec) *Plan {
 }
 
 // membersOf is how many members of a group can call services at a time: one without a partition has nothing to do.
-func membersOf(spec *scenarios.Spec, g *scenarios.Group) int {
+func membersOf(spec *scenario.Spec, g *scenario.Group) int {
 	if len(g.Processing.Calls) == 0 {
 		return 0
 	}
@@ -134,10 +134,10 @@ func (p *Plan) Usual(service int) *workload.Curve {
 
 // curveOf has a step for each piece, with so many records in it.
 func (p *Plan) curveOf(all []Piece, records func(*Piece) float64) *workload.Curve {
-	c := scenarios.Curve{Shape: scenarios.StepRate, Weekend: 1}
+	c := scenario.Curve{Shape: scenario.StepRate, Weekend: 1}
 	for i := range all {
 		x := &all[i]
-		c.Points = append(c.Points, scenarios.RatePoint{At: time.Duration(x.From), Rate: rateOf(records(x), x.To.Sub(x.From))})
+		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(x.From), Rate: rateOf(records(x), x.To.Sub(x.From))})
 	}
 	return workload.NewCurve(c, p.spec.Duration)
 }

@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/services"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A rig is the services of a scenario without Kafka: requests and records come at rates that are set from outside.
 type rig struct {
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	engine  sim.Engine
 	run     *services.Run
 	now     sim.Time
@@ -68,7 +68,7 @@ func (p *Plan) newRig(members []int, seed uint64, ended func(now, since sim.Time
 		published: make([]float64, len(spec.Services)), before: make([]float64, len(spec.Services)), busy: make([]float64, len(spec.Services)),
 	}
 	for i := range spec.Requests {
-		r.sources = append(r.sources, source{even: spec.Requests[i].Arrivals == scenarios.Even})
+		r.sources = append(r.sources, source{even: spec.Requests[i].Arrivals == scenario.Even})
 	}
 	calls := make([][]int, len(spec.Groups))
 	for g := range spec.Groups {
@@ -155,7 +155,7 @@ func (r *rig) comes(now sim.Time, source int) {
 // last of them hardly counts.
 const largestPoll = 2000
 
-func pollOf(g *scenarios.Group) int { return int(min(max(1, g.Config.MaxPollRecords), largestPoll)) }
+func pollOf(g *scenario.Group) int { return int(min(max(1, g.Config.MaxPollRecords), largestPoll)) }
 
 // work lets a member's free threads take records, from a new poll if the last one is done.
 func (r *rig) work(now sim.Time, i int) {
@@ -199,7 +199,7 @@ func (r *rig) flood(group int) {
 }
 
 // change begins or ends a fault.
-func (r *rig) change(f *scenarios.Fault, begins bool) {
+func (r *rig) change(f *scenario.Fault, begins bool) {
 	for n := range r.spec.Services[f.Target.Service].Instances {
 		switch {
 		case f.Target.Node != 0 && f.Target.Node != n+1:

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/services"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -16,7 +16,7 @@ import (
 // A State is what services meet for a while.
 type State struct {
 	load   []float64 // a second: requests by caller, then records by group
-	broken []*scenarios.Fault
+	broken []*scenario.Fault
 	// A state with members asks how fast so many of a group work who have a backlog.
 	group, members int
 }

@@ -14,14 +14,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/reports/alerts/quality"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Options are the choices of a drill.
@@ -36,17 +37,17 @@ type Options struct {
 // A Drill is a cluster whose failures have been simulated.
 type Drill struct {
 	Options
-	own      *scenarios.Spec
-	base     *scenarios.Spec // without its faults
-	plane    string          // of healthy days, and of the failures that it knows
-	calm     *failure        // in which nothing breaks
+	own      *scenario.Spec
+	base     *scenario.Spec // without its faults
+	plane    string         // of healthy days, and of the failures that it knows
+	calm     *failure       // in which nothing breaks
 	failures []*failure
 	skipped  []string
 }
 
 // New simulates the failures of a scenario. It has topics and producers.
-func New(ctx context.Context, spec *scenarios.Spec, options Options) (*Drill, error) {
-	base, problems := scenarios.ParseFiles(spec.Source, []byte(spec.Text), append(slices.Clip(spec.Overrides), scenarios.Override{Path: "faults", Value: "[]"}), scenarios.ReadFiles(spec.Files))
+func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, error) {
+	base, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{Overrides: append(slices.Clip(spec.Overrides), scenario.Override{Path: "faults", Value: "[]"}), ReadFile: parse.ReadFiles(spec.Files)})
 	if len(problems) > 0 {
 		return nil, problems[0]
 	}
@@ -129,7 +130,7 @@ func (d *Drill) suffer(ctx context.Context, f *failure) error {
 		seen := *run.Spec
 		seen.Duration = min(seen.Duration, f.at+d.horizon())
 		if len(seen.Faults) == 0 && f != d.calm { // what has happened stands in the load
-			seen.Faults = []scenarios.Fault{{At: f.at, Kind: scenarios.ProducerCrash, Duration: scenarios.Forever}}
+			seen.Faults = []scenario.Fault{{At: f.at, Kind: scenario.ProducerCrash, Duration: scenario.Forever}}
 			run.WithoutFaults = func(context.Context) (*scrape.Run, error) { return d.calm.runs[n], nil }
 		}
 		run.Spec, run.Count = &seen, min(run.Count, run.From(seen.Duration))
@@ -142,7 +143,7 @@ func (d *Drill) suffer(ctx context.Context, f *failure) error {
 	for i, o := range objectives.Judge(set, f.spec) {
 		// A few runs settle little: a time beyond its limit is enough.
 		asked := &f.spec.Objectives[i]
-		late := o.Unit == "s" && o.Observed > o.Limit && (asked.Op == scenarios.OpLess || asked.Op == scenarios.OpLessEqual)
+		late := o.Unit == "s" && o.Observed > o.Limit && (asked.Op == scenario.OpLess || asked.Op == scenario.OpLessEqual)
 		if asked.Alert == nil && (o.Verdict == result.Fail || late) {
 			f.broken = append(f.broken, o.Expression)
 		}

@@ -10,11 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestAThresholdPartsDeploysFromFailures: a deploy brings a lag of 5,000 for four scrapes above the usual 100, and a failure
@@ -77,7 +78,7 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	}
 	checkQuietDuringReassignment(t, text)
 
-	rules, _ := alerts.Read([]scenarios.RuleFile{{Text: `groups: [{name: g, rules: [
+	rules, _ := alerts.Read([]scenario.RuleFile{{Text: `groups: [{name: g, rules: [
   {alert: Loud, expr: sum(kafka_consumergroup_lag) > 1, for: 1m},
   {alert: ByBroker, expr: kafka_server_replicamanager_underreplicatedpartitions > 0},
   {alert: ByPartition, expr: kafka_cluster_partition_underreplicated > 0},
@@ -112,7 +113,7 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 func checkQuietDuringReassignment(t *testing.T, generated string) {
 	t.Helper()
 	const control = `  - {name: control, rules: [{alert: Reassigning, for: 10m, expr: kafka_topic_partition_under_replicated_partition > 0}]}`
-	rules, problems := alerts.Read([]scenarios.RuleFile{{Text: generated + control}})
+	rules, problems := alerts.Read([]scenario.RuleFile{{Text: generated + control}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

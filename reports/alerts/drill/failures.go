@@ -11,14 +11,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A failure is one kind, in a scenario of its own.
 type failure struct {
 	name  string
-	spec  *scenarios.Spec
+	spec  *scenario.Spec
 	at    time.Duration
 	lasts bool   // until somebody acts
 	own   bool   // it is the user's
@@ -44,9 +44,9 @@ func (d *Drill) plan() {
 	if d.plane == "flow" {
 		at = 10 * time.Minute // for autoscalers to find their level
 	}
-	peak := func(c *scenarios.Curve) unit.Rate { return slices.Max(d.levels(c)) }
-	trough := func(c *scenarios.Curve) unit.Rate { return slices.Min(d.levels(c)) }
-	add := func(f failure, load func(*scenarios.Curve) unit.Rate, faults func(*scenarios.Spec) []scenarios.Fault) {
+	peak := func(c *scenario.Curve) unit.Rate { return slices.Max(d.levels(c)) }
+	trough := func(c *scenario.Curve) unit.Rate { return slices.Min(d.levels(c)) }
+	add := func(f failure, load func(*scenario.Curve) unit.Rate, faults func(*scenario.Spec) []scenario.Fault) {
 		f.at, f.spec = at, d.steady(at+d.horizon(), load)
 		if f.spec.Faults = faults(f.spec); len(f.spec.Faults) == 0 { // the cluster cannot have it
 			return
@@ -54,32 +54,32 @@ func (d *Drill) plan() {
 		for i := range f.spec.Faults {
 			f.spec.Faults[i].At, f.spec.Faults[i].Topic = at, -1
 		}
-		f.lasts = f.spec.Faults[0].Duration == scenarios.Forever
+		f.lasts = f.spec.Faults[0].Duration == scenario.Forever
 		d.afford(&f)
 		d.failures = append(d.failures, &f)
 	}
 	d.calm = &failure{spec: d.steady(at+d.horizon(), peak), at: at}
 	d.planOwn()
-	const forever = scenarios.Forever
-	add(failure{name: "a broker dies", meant: brokerDown}, peak, leaders(scenarios.BrokerCrash, forever))
-	add(failure{name: "a broker freezes", meant: brokerDown}, peak, leaders(scenarios.BrokerPause, forever))
+	const forever = scenario.Forever
+	add(failure{name: "a broker dies", meant: brokerDown}, peak, leaders(scenario.BrokerCrash, forever))
+	add(failure{name: "a broker freezes", meant: brokerDown}, peak, leaders(scenario.BrokerPause, forever))
 	add(failure{name: "two brokers die", meant: underMinISR}, peak, twoBrokers)
 	add(failure{name: "a rack is lost", meant: underReplicated}, peak, racks)
 	add(failure{name: "a leader is cut off from the other servers", meant: underReplicated}, peak, cutOff)
 	add(failure{name: "most controllers die", meant: noController}, peak, controllers)
-	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaders(scenarios.BrokerCrash, 30*time.Second))
-	add(failure{name: "a leader pauses for 15 s"}, peak, leaders(scenarios.BrokerPause, 15*time.Second))
-	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaders(scenarios.DiskLoss, 2*time.Minute))
-	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, members(scenarios.ConsumerCrash, 1, time.Minute, 0))
-	add(failure{name: "a consumer hangs", meant: partitionBehind}, peak, members(scenarios.SlowDownstream, 1, forever, 0.01))
-	add(failure{name: "consumers manage 70 % of the load", meant: lagHigh}, peak, members(scenarios.SlowDownstream, 0, forever, 0.7))
-	add(failure{name: "all consumers die", meant: lagHigh}, peak, members(scenarios.ConsumerCrash, 0, forever, 0))
-	if slices.ContainsFunc(curves(d.base), func(c *scenarios.Curve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
-		add(failure{name: "all consumers die at the lowest load", meant: lagHigh}, trough, members(scenarios.ConsumerCrash, 0, forever, 0))
+	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaders(scenario.BrokerCrash, 30*time.Second))
+	add(failure{name: "a leader pauses for 15 s"}, peak, leaders(scenario.BrokerPause, 15*time.Second))
+	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaders(scenario.DiskLoss, 2*time.Minute))
+	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, members(scenario.ConsumerCrash, 1, time.Minute, 0))
+	add(failure{name: "a consumer hangs", meant: partitionBehind}, peak, members(scenario.SlowDownstream, 1, forever, 0.01))
+	add(failure{name: "consumers manage 70 % of the load", meant: lagHigh}, peak, members(scenario.SlowDownstream, 0, forever, 0.7))
+	add(failure{name: "all consumers die", meant: lagHigh}, peak, members(scenario.ConsumerCrash, 0, forever, 0))
+	if slices.ContainsFunc(curves(d.base), func(c *scenario.Curve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
+		add(failure{name: "all consumers die at the lowest load", meant: lagHigh}, trough, members(scenario.ConsumerCrash, 0, forever, 0))
 	}
 	silence := &failure{name: "producers stop writing", meant: topicSilent, lasts: true, at: at, spec: d.steady(at+d.horizon(), peak)}
 	for _, c := range curves(silence.spec) {
-		*c = scenarios.Curve{Shape: scenarios.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenarios.RatePoint{{Rate: c.Peak}, {At: at}}}
+		*c = scenario.Curve{Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}}}
 	}
 	silence.spec.Objectives = nil // which say nothing of what was never offered
 	d.failures = append(d.failures, silence)
@@ -90,8 +90,8 @@ const mostOwn = 6
 
 // planOwn makes one of each few of them that begin together, in the scenario as it is.
 func (d *Drill) planOwn() {
-	faults := slices.DeleteFunc(slices.Clone(d.own.Faults), func(f scenarios.Fault) bool { return f.Process != nil || f.At >= d.own.Duration })
-	slices.SortStableFunc(faults, func(a, b scenarios.Fault) int { return cmp.Compare(a.At, b.At) })
+	faults := slices.DeleteFunc(slices.Clone(d.own.Faults), func(f scenario.Fault) bool { return f.Process != nil || f.At >= d.own.Duration })
+	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	for len(faults) > 0 && len(d.failures) < mostOwn && d.own.Duration <= week*day {
 		spec, n := *d.own, 1
 		for n < len(faults) && faults[n].At < faults[0].At+d.Within {
@@ -103,7 +103,7 @@ func (d *Drill) planOwn() {
 			f.name += fmt.Sprintf(", and %d more", n-1)
 		}
 		f.name += ")"
-		f.lasts = slices.ContainsFunc(spec.Faults, func(x scenarios.Fault) bool {
+		f.lasts = slices.ContainsFunc(spec.Faults, func(x scenario.Fault) bool {
 			return x.Kind.HitsServers() && x.Kind.Traits().Stops && x.Duration >= d.Within
 		})
 		d.failures, faults = append(d.failures, f), faults[n:]
@@ -121,7 +121,7 @@ func (d *Drill) afford(f *failure) {
 	if what, _ := flow.Lacks(f.spec); what == "" || d.plane == "batch" {
 		return
 	}
-	if lacking := f.spec.UnsupportedBy(scenarios.BatchPlane); len(lacking) > 0 {
+	if lacking := f.spec.UnsupportedBy(scenario.BatchPlane); len(lacking) > 0 {
 		f.why = "a day does not have this fault, and the scenario cannot be simulated batch by batch"
 		return
 	}
@@ -141,10 +141,10 @@ func (d *Drill) afford(f *failure) {
 }
 
 // steady is the scenario with loads that stay at one level.
-func (d *Drill) steady(duration time.Duration, level func(*scenarios.Curve) unit.Rate) *scenarios.Spec {
+func (d *Drill) steady(duration time.Duration, level func(*scenario.Curve) unit.Rate) *scenario.Spec {
 	spec := d.copied(duration)
 	for _, c := range curves(spec) {
-		*c = scenarios.Curve{Shape: scenarios.ConstantRate, Peak: level(c), Weekend: 1}
+		*c = scenario.Curve{Shape: scenario.ConstantRate, Peak: level(c), Weekend: 1}
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Autoscaler != nil {
@@ -157,7 +157,7 @@ func (d *Drill) steady(duration time.Duration, level func(*scenarios.Curve) unit
 }
 
 // work is how many members a group's steady load keeps busy.
-func work(spec *scenarios.Spec, g *scenarios.Group) (members float64) {
+func work(spec *scenario.Spec, g *scenario.Group) (members float64) {
 	for _, t := range g.Topics {
 		members += offered(spec, t) * g.Processing.Time.Seconds() / float64(g.Processing.Threads)
 	}
@@ -165,7 +165,7 @@ func work(spec *scenarios.Spec, g *scenarios.Group) (members float64) {
 }
 
 // offered is how many records a second come to a topic at a steady load; to all for −1.
-func offered(spec *scenarios.Spec, topic int) (rate float64) {
+func offered(spec *scenario.Spec, topic int) (rate float64) {
 	for i := range spec.Producers {
 		switch p := &spec.Producers[i]; {
 		case topic < 0:
@@ -185,7 +185,7 @@ func offered(spec *scenarios.Spec, topic int) (rate float64) {
 }
 
 // inEachCluster makes faults that hit the first partition of the topic with the most records in each cluster.
-func inEachCluster(spec *scenarios.Spec, faults func(c *scenarios.Cluster, leader scenarios.Target) []scenarios.Fault) (all []scenarios.Fault) {
+func inEachCluster(spec *scenario.Spec, faults func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault) (all []scenario.Fault) {
 	for c := range spec.Clusters {
 		busiest := -1
 		for t := range spec.Topics {
@@ -194,75 +194,75 @@ func inEachCluster(spec *scenarios.Spec, faults func(c *scenarios.Cluster, leade
 			}
 		}
 		if busiest >= 0 {
-			all = append(all, faults(&spec.Clusters[c], scenarios.Target{Kind: scenarios.TargetLeaderOf, Cluster: c, Topic: busiest})...)
+			all = append(all, faults(&spec.Clusters[c], scenario.Target{Kind: scenario.TargetLeaderOf, Cluster: c, Topic: busiest})...)
 		}
 	}
 	return all
 }
 
-func leaders(kind scenarios.FaultKind, lasts time.Duration) func(*scenarios.Spec) []scenarios.Fault {
-	return func(spec *scenarios.Spec) []scenarios.Fault {
-		return inEachCluster(spec, func(_ *scenarios.Cluster, leader scenarios.Target) []scenarios.Fault {
-			return []scenarios.Fault{{Kind: kind, Target: leader, Duration: lasts}}
+func leaders(kind scenario.FaultKind, lasts time.Duration) func(*scenario.Spec) []scenario.Fault {
+	return func(spec *scenario.Spec) []scenario.Fault {
+		return inEachCluster(spec, func(_ *scenario.Cluster, leader scenario.Target) []scenario.Fault {
+			return []scenario.Fault{{Kind: kind, Target: leader, Duration: lasts}}
 		})
 	}
 }
 
 // twoBrokers takes a follower first: a day knows the next leader at once, who is no follower any more.
-func twoBrokers(spec *scenarios.Spec) []scenarios.Fault {
-	return inEachCluster(spec, func(c *scenarios.Cluster, leader scenarios.Target) []scenarios.Fault {
+func twoBrokers(spec *scenario.Spec) []scenario.Fault {
+	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
 		if len(c.Brokers) < 3 || spec.Topics[leader.Topic].ReplicationFactor < 2 {
 			return nil
 		}
 		follower := leader
-		follower.Kind = scenarios.TargetFollowerOf
-		return []scenarios.Fault{{Kind: scenarios.BrokerCrash, Target: follower, Duration: scenarios.Forever}, {Kind: scenarios.BrokerCrash, Target: leader, Duration: scenarios.Forever}}
+		follower.Kind = scenario.TargetFollowerOf
+		return []scenario.Fault{{Kind: scenario.BrokerCrash, Target: follower, Duration: scenario.Forever}, {Kind: scenario.BrokerCrash, Target: leader, Duration: scenario.Forever}}
 	})
 }
 
-func racks(spec *scenarios.Spec) []scenarios.Fault {
-	return inEachCluster(spec, func(c *scenarios.Cluster, leader scenarios.Target) []scenarios.Fault {
+func racks(spec *scenario.Spec) []scenario.Fault {
+	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
 		if all := c.Racks(); len(all) < 2 || c.Brokers[0].Rack == "" {
 			return nil
 		}
-		return []scenarios.Fault{{Kind: scenarios.RackLoss, Target: scenarios.Target{Kind: scenarios.TargetRack, Cluster: leader.Cluster, Rack: c.Brokers[0].Rack}, Duration: scenarios.Forever}}
+		return []scenario.Fault{{Kind: scenario.RackLoss, Target: scenario.Target{Kind: scenario.TargetRack, Cluster: leader.Cluster, Rack: c.Brokers[0].Rack}, Duration: scenario.Forever}}
 	})
 }
 
 // cutOff has the leader on both sides: nobody is cut off from himself.
-func cutOff(spec *scenarios.Spec) []scenarios.Fault {
-	return inEachCluster(spec, func(c *scenarios.Cluster, leader scenarios.Target) []scenarios.Fault {
+func cutOff(spec *scenario.Spec) []scenario.Fault {
+	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault {
 		if len(c.Brokers) < 2 {
 			return nil
 		}
-		var others []scenarios.Target
+		var others []scenario.Target
 		for i := range c.Brokers {
-			others = append(others, scenarios.Target{Kind: scenarios.TargetBroker, Cluster: leader.Cluster, Node: i + 1})
+			others = append(others, scenario.Target{Kind: scenario.TargetBroker, Cluster: leader.Cluster, Node: i + 1})
 		}
 		for i := range c.Controllers {
-			others = append(others, scenarios.Target{Kind: scenarios.TargetController, Cluster: leader.Cluster, Node: 101 + i})
+			others = append(others, scenario.Target{Kind: scenario.TargetController, Cluster: leader.Cluster, Node: 101 + i})
 		}
-		return []scenarios.Fault{{Kind: scenarios.NetworkPartition, Between: [2][]scenarios.Target{{leader}, others}, Duration: scenarios.Forever}}
+		return []scenario.Fault{{Kind: scenario.NetworkPartition, Between: [2][]scenario.Target{{leader}, others}, Duration: scenario.Forever}}
 	})
 }
 
 // controllers leaves no majority of dedicated ones. Where brokers are controllers too, two of them that die do that.
-func controllers(spec *scenarios.Spec) []scenarios.Fault {
-	return inEachCluster(spec, func(c *scenarios.Cluster, leader scenarios.Target) (all []scenarios.Fault) {
+func controllers(spec *scenario.Spec) []scenario.Fault {
+	return inEachCluster(spec, func(c *scenario.Cluster, leader scenario.Target) (all []scenario.Fault) {
 		for i := range (c.Controllers + 1) / 2 {
-			target := scenarios.Target{Kind: scenarios.TargetController, Cluster: leader.Cluster, Node: 101 + i}
-			all = append(all, scenarios.Fault{Kind: scenarios.ControllerCrash, Target: target, Duration: scenarios.Forever})
+			target := scenario.Target{Kind: scenario.TargetController, Cluster: leader.Cluster, Node: 101 + i}
+			all = append(all, scenario.Fault{Kind: scenario.ControllerCrash, Target: target, Duration: scenario.Forever})
 		}
 		return all
 	})
 }
 
 // members hits a member of each group, or all for 0. One that is slow manages a share of its load.
-func members(kind scenarios.FaultKind, member int, lasts time.Duration, manages float64) func(*scenarios.Spec) []scenarios.Fault {
-	return func(spec *scenarios.Spec) (all []scenarios.Fault) {
+func members(kind scenario.FaultKind, member int, lasts time.Duration, manages float64) func(*scenario.Spec) []scenario.Fault {
+	return func(spec *scenario.Spec) (all []scenario.Fault) {
 		for i := range spec.Groups {
 			g := &spec.Groups[i]
-			f := scenarios.Fault{Kind: kind, Target: scenarios.Target{Kind: scenarios.TargetMember, Cluster: g.Cluster, Group: i, Node: member}, Duration: lasts}
+			f := scenario.Fault{Kind: kind, Target: scenario.Target{Kind: scenario.TargetMember, Cluster: g.Cluster, Group: i, Node: member}, Duration: lasts}
 			partitions := 0
 			for _, t := range g.Topics {
 				partitions += spec.Topics[t].Partitions

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -53,14 +53,14 @@ func (d *Drill) affordableDays() int {
 }
 
 // copied is the scenario without faults, for somebody to change.
-func (d *Drill) copied(duration time.Duration) *scenarios.Spec {
+func (d *Drill) copied(duration time.Duration) *scenario.Spec {
 	spec := *d.base
 	spec.Duration, spec.Drain, spec.Warmup, spec.Replications = duration, time.Minute, min(spec.Warmup, 30*time.Second), 1
 	spec.Producers, spec.Requests, spec.Groups = slices.Clone(spec.Producers), slices.Clone(spec.Requests), slices.Clone(spec.Groups)
 	return &spec
 }
 
-func curves(spec *scenarios.Spec) (all []*scenarios.Curve) {
+func curves(spec *scenario.Spec) (all []*scenario.Curve) {
 	for i := range spec.Producers {
 		all = append(all, &spec.Producers[i].Rate)
 	}
@@ -72,7 +72,7 @@ func curves(spec *scenarios.Spec) (all []*scenarios.Curve) {
 
 // levels are the rates of a load in the steps of a day. A scenario of less than some hours tells of no day: its load is
 // taken as it begins, as what follows is its incident.
-func (d *Drill) levels(c *scenarios.Curve) []unit.Rate {
+func (d *Drill) levels(c *scenario.Curve) []unit.Rate {
 	own := *c
 	own.Bursts = nil
 	if d.base.Duration >= 6*time.Hour {
@@ -83,7 +83,7 @@ func (d *Drill) levels(c *scenarios.Curve) []unit.Rate {
 	for i := range levels {
 		levels[i] = curve.Rate(sim.Time(time.Duration(i) * loadStep))
 	}
-	if d.plane == "flow" && (d.base.Duration >= 6*time.Hour || c.Shape == scenarios.DiurnalRate && c.Period >= time.Hour) {
+	if d.plane == "flow" && (d.base.Duration >= 6*time.Hour || c.Shape == scenario.DiurnalRate && c.Period >= time.Hour) {
 		return levels
 	}
 	level := curve.Rate(0)
@@ -95,18 +95,18 @@ func (d *Drill) levels(c *scenarios.Curve) []unit.Rate {
 
 // healthy is a day on which nothing happens that anybody wants to be woken for. All have the scenario's seed, so that they
 // share what the truth model has simulated for them.
-func (d *Drill) healthy(number int) *scenarios.Spec {
+func (d *Drill) healthy(number int) *scenario.Spec {
 	spec := d.copied(day)
 	if d.plane == "batch" {
 		spec.Duration = shortDay
 	}
 	draws := rng.New(spec.Seed, fmt.Sprint("healthy day/", number), "events")
 	for _, c := range curves(spec) {
-		noisy, off := scenarios.Curve{Shape: scenarios.TraceRate, Weekend: 1}, draws.Norm()
+		noisy, off := scenario.Curve{Shape: scenario.TraceRate, Weekend: 1}, draws.Norm()
 		for i, level := range d.levels(c) {
 			off = memory*off + math.Sqrt(1-memory*memory)*draws.Norm()
 			rate := level * unit.Rate(max(0, 1+noise*off))
-			noisy.Points, noisy.Peak = append(noisy.Points, scenarios.RatePoint{At: time.Duration(i) * loadStep, Rate: rate}), max(noisy.Peak, level)
+			noisy.Points, noisy.Peak = append(noisy.Points, scenario.RatePoint{At: time.Duration(i) * loadStep, Rate: rate}), max(noisy.Peak, level)
 		}
 		*c = noisy
 	}
@@ -115,33 +115,33 @@ func (d *Drill) healthy(number int) *scenarios.Spec {
 		return time.Duration((from + (to-from)*draws.Float64()) * float64(spec.Duration)).Truncate(time.Second)
 	}
 	for c := range spec.Clusters {
-		broker := scenarios.Target{Kind: scenarios.TargetBroker, Cluster: c, Node: 1 + draws.IntN(len(spec.Clusters[c].Brokers))}
-		spec.Faults = append(spec.Faults, scenarios.Fault{At: between(0.02, 0.2), Kind: scenarios.BrokerPause, Target: broker, Duration: brokerGC, Topic: -1})
+		broker := scenario.Target{Kind: scenario.TargetBroker, Cluster: c, Node: 1 + draws.IntN(len(spec.Clusters[c].Brokers))}
+		spec.Faults = append(spec.Faults, scenario.Fault{At: between(0.02, 0.2), Kind: scenario.BrokerPause, Target: broker, Duration: brokerGC, Topic: -1})
 		if number%week == 0 {
-			spec.Faults = append(spec.Faults, d.restart(scenarios.Target{Kind: scenarios.TargetEach, Cluster: c}, between(0.3, 0.6)))
+			spec.Faults = append(spec.Faults, d.restart(scenario.Target{Kind: scenario.TargetEach, Cluster: c}, between(0.3, 0.6)))
 		}
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		member := scenarios.Target{Kind: scenarios.TargetMember, Cluster: g.Cluster, Group: i}
+		member := scenario.Target{Kind: scenario.TargetMember, Cluster: g.Cluster, Group: i}
 		spec.Faults = append(spec.Faults, d.deploy(member, between(0.3, 0.7))...)
 		for _, from := range collections()[:min(g.Members, 1)*len(collections())] {
 			member.Node = 1 + draws.IntN(g.Members)
-			spec.Faults = append(spec.Faults, scenarios.Fault{At: between(from, from+0.1), Kind: scenarios.ConsumerPause, Target: member, Duration: memberGC, Topic: -1})
+			spec.Faults = append(spec.Faults, scenario.Fault{At: between(from, from+0.1), Kind: scenario.ConsumerPause, Target: member, Duration: memberGC, Topic: -1})
 		}
 	}
 	return spec
 }
 
 // restart is a rolling one of brokers or of a group's members, at the pace of the scenario's own if it has one.
-func (d *Drill) restart(of scenarios.Target, at time.Duration) scenarios.Fault {
-	f := scenarios.Fault{At: at, Kind: scenarios.RollingRestart, Target: of, Duration: brokerAway, Pause: brokerPause, Topic: -1}
-	members := of.Kind == scenarios.TargetMember
+func (d *Drill) restart(of scenario.Target, at time.Duration) scenario.Fault {
+	f := scenario.Fault{At: at, Kind: scenario.RollingRestart, Target: of, Duration: brokerAway, Pause: brokerPause, Topic: -1}
+	members := of.Kind == scenario.TargetMember
 	if members {
 		f.Duration, f.Pause = memberAway, memberPause
 	}
 	for _, own := range d.own.Faults {
-		if own.Kind == f.Kind && own.Process == nil && (own.Target.Kind == scenarios.TargetMember) == members && own.Target.Group == of.Group {
+		if own.Kind == f.Kind && own.Process == nil && (own.Target.Kind == scenario.TargetMember) == members && own.Target.Group == of.Group {
 			f.Duration, f.Pause = own.Duration, own.Pause
 		}
 	}
@@ -149,15 +149,15 @@ func (d *Drill) restart(of scenarios.Target, at time.Duration) scenarios.Fault {
 }
 
 // deploy restarts the members of a group.
-func (d *Drill) deploy(group scenarios.Target, at time.Duration) (all []scenarios.Fault) {
+func (d *Drill) deploy(group scenario.Target, at time.Duration) (all []scenario.Fault) {
 	g, f := &d.base.Groups[group.Group], d.restart(group, at)
 	if g.Pods() <= largeGroup || g.Autoscaler != nil {
-		return []scenarios.Fault{f}
+		return []scenario.Fault{f}
 	}
 	for m := range g.Members {
 		group.Node = m + 1
 		wave := time.Duration(g.PodOf(m)*waves/g.Pods()) * (f.Duration + g.Startup + f.Pause)
-		all = append(all, scenarios.Fault{At: at + wave, Kind: scenarios.ConsumerStop, Target: group, Duration: f.Duration, Topic: -1})
+		all = append(all, scenario.Fault{At: at + wave, Kind: scenario.ConsumerStop, Target: group, Duration: f.Duration, Topic: -1})
 	}
 	return all
 }
@@ -166,7 +166,7 @@ func (d *Drill) healthyInWords() string {
 	seconds := func(t time.Duration) string { return result.Quantity(t.Seconds(), "s") }
 	words := fmt.Sprintf("the load with %s of noise, a deploy of each group, garbage collection that stops a broker for %s and a member of each group %d times for %s; "+
 		"once a week a rolling restart that takes each broker away for %s",
-		result.Percent(noise), seconds(brokerGC), len(collections()), seconds(memberGC), seconds(d.restart(scenarios.Target{}, 0).Duration))
+		result.Percent(noise), seconds(brokerGC), len(collections()), seconds(memberGC), seconds(d.restart(scenario.Target{}, 0).Duration))
 	if d.plane == "batch" {
 		words += "; all in " + seconds(shortDay) + ", as the scenario cannot run as a day"
 	}

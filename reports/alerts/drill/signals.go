@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/scrape"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // The names of written rules.
@@ -27,8 +27,8 @@ const (
 // A signal is a rule before it has its threshold and its for:.
 type signal struct {
 	name     string
-	subject  []scenarios.Label // whose it is; none: the only cluster's
-	expr     string            // of a state: the whole condition; else what is held against a threshold
+	subject  []scenario.Label // whose it is; none: the only cluster's
+	expr     string           // of a state: the whole condition; else what is held against a threshold
 	kind     kind
 	least    float64 // threshold
 	leastFor int     // scrapes: the condition holds this long now and then, although no simulated day shows it
@@ -47,8 +47,8 @@ const (
 )
 
 // selector is a family with the labels of its job and cluster, and with more.
-func (d *Drill) selector(name, job string, cluster int, more ...scenarios.Label) string {
-	all := slices.Concat([]scenarios.Label{{Name: "job", Value: d.base.Scrape.Job(job)}}, d.base.Scrape.Labels, d.inCluster(cluster), more)
+func (d *Drill) selector(name, job string, cluster int, more ...scenario.Label) string {
+	all := slices.Concat([]scenario.Label{{Name: "job", Value: d.base.Scrape.Job(job)}}, d.base.Scrape.Labels, d.inCluster(cluster), more)
 	var parts []string
 	for _, l := range all {
 		parts = append(parts, fmt.Sprintf("%s=%q", l.Name, l.Value))
@@ -57,11 +57,11 @@ func (d *Drill) selector(name, job string, cluster int, more ...scenarios.Label)
 }
 
 // inCluster are the labels that tell a cluster from the others.
-func (d *Drill) inCluster(cluster int) []scenarios.Label {
+func (d *Drill) inCluster(cluster int) []scenario.Label {
 	if len(d.base.Clusters) == 1 {
 		return nil
 	}
-	return []scenarios.Label{{Name: "cluster", Value: scrape.ClusterName(&d.base.Clusters[cluster])}}
+	return []scenario.Label{{Name: "cluster", Value: scrape.ClusterName(&d.base.Clusters[cluster])}}
 }
 
 // signals are those of all clusters, topics and groups, the most telling first. They read kafka_exporter and the JMX exporter.
@@ -82,7 +82,7 @@ func (d *Drill) signals() (all []signal) {
 func (d *Drill) window() string { return promDuration(max(time.Minute, 4*d.base.Scrape.Every())) }
 
 func (d *Drill) ofCluster(c int) []signal {
-	jmx := func(name string) string { return d.selector(name, scenarios.JobKafka, c) }
+	jmx := func(name string) string { return d.selector(name, scenario.JobKafka, c) }
 	subject := d.inCluster(c)
 	all := []signal{
 		{
@@ -105,12 +105,12 @@ func (d *Drill) ofCluster(c int) []signal {
 			first:    "See whether its process runs and what its log ends with. Restart no other broker until it is back in sync.",
 		},
 	}
-	if !slices.ContainsFunc(d.base.Groups, func(g scenarios.Group) bool { return g.Cluster == c }) {
+	if !slices.ContainsFunc(d.base.Groups, func(g scenario.Group) bool { return g.Cluster == c }) {
 		return all // only the lag rules read kafka_exporter
 	}
 	// After a broker stops responding, the exporter hangs for one or two of its timeouts and then recovers.
 	return append(all, signal{
-		name: exporterDown, subject: subject, expr: d.selector("up", scenarios.JobExporter, c) + " == 0", severity: "warning",
+		name: exporterDown, subject: subject, expr: d.selector("up", scenario.JobExporter, c) + " == 0", severity: "warning",
 		leastFor: max(1, int(2*scrape.ExporterTimeout/d.base.Scrape.Every())),
 		happened: "Prometheus cannot scrape kafka_exporter, so the consumer lag alerts cannot fire.",
 		first:    "Check that the exporter is running. It hangs while a broker in the cluster's metadata does not respond to it.",
@@ -119,12 +119,12 @@ func (d *Drill) ofCluster(c int) []signal {
 
 func (d *Drill) ofTopic(t int) (all []signal) {
 	topic := &d.base.Topics[t]
-	label := scenarios.Label{Name: "topic", Value: topic.Name}
+	label := scenario.Label{Name: "topic", Value: topic.Name}
 	subject := append(d.inCluster(topic.Cluster), label)
 	// These rules read the brokers' own metrics. kafka_exporter counts a reassignment as under-replication,
 	// and hangs when a broker stops responding.
 	anyPartition := func(name string) string {
-		return "sum(" + d.selector("kafka_cluster_partition_"+name, scenarios.JobKafka, topic.Cluster, label) + ") > 0"
+		return "sum(" + d.selector("kafka_cluster_partition_"+name, scenario.JobKafka, topic.Cluster, label) + ") > 0"
 	}
 	if least := topic.EffectiveMinISR(); least > 1 {
 		all = append(all, signal{
@@ -143,7 +143,7 @@ func (d *Drill) ofTopic(t int) (all []signal) {
 	if offered(d.calm.spec, t) > 0 {
 		all = append(all, signal{
 			name: topicSilent, subject: subject, kind: tooLow, severity: "warning",
-			expr:     "sum(rate(" + d.selector("kafka_server_brokertopicmetrics_messagesin_total", scenarios.JobKafka, topic.Cluster, label) + "[" + d.window() + "]))",
+			expr:     "sum(rate(" + d.selector("kafka_server_brokertopicmetrics_messagesin_total", scenario.JobKafka, topic.Cluster, label) + "[" + d.window() + "]))",
 			happened: topic.Name + " gets {{ $value | humanize }} records a second, far less than at any time of a healthy day.",
 			first:    "If no alert about brokers fires, look at the producers: whether they run, and which errors they log.",
 		})
@@ -153,7 +153,7 @@ func (d *Drill) ofTopic(t int) (all []signal) {
 
 func (d *Drill) ofGroup(g int) []signal {
 	group := &d.base.Groups[g]
-	label := scenarios.Label{Name: "consumergroup", Value: group.Name}
+	label := scenario.Label{Name: "consumergroup", Value: group.Name}
 	subject := append(d.inCluster(group.Cluster), label)
 	// Who keeps up is behind by what has come since its last commit. Scrapes that are in step with commits show a part of that alone.
 	uncommitted, partitions := 0.0, 0
@@ -165,12 +165,12 @@ func (d *Drill) ofGroup(g int) []signal {
 	return []signal{
 		{
 			name: lagHigh, subject: subject, kind: tooHigh, least: max(handful, uncommitted), severity: "critical",
-			expr:     "sum(" + d.selector("kafka_consumergroup_lag_sum", scenarios.JobExporter, group.Cluster, label) + ")",
+			expr:     "sum(" + d.selector("kafka_consumergroup_lag_sum", scenario.JobExporter, group.Cluster, label) + ")",
 			happened: group.Name + " is {{ $value | humanize }} records behind, more and for longer than in a deploy.",
 			first:    "Run kafka-consumer-groups.sh --describe --group " + group.Name + ". Without members, start them; else look at what they call, or add members.",
 		}, {
 			name: partitionBehind, subject: subject, kind: tooHigh, least: max(handful, uncommitted/float64(partitions)), severity: "warning",
-			expr:     "max(" + d.selector("kafka_consumergroup_lag", scenarios.JobExporter, group.Cluster, label) + ")",
+			expr:     "max(" + d.selector("kafka_consumergroup_lag", scenario.JobExporter, group.Cluster, label) + ")",
 			happened: group.Name + " is {{ $value | humanize }} records behind on one partition.",
 			first:    "Find the member that has it with kafka-consumer-groups.sh --describe --group " + group.Name + ", and see what it waits for; restart it if it hangs.",
 		},

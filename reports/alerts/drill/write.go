@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/reports/render"
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Write returns a rule file that fits the cluster, and how good it is: read again and judged as anybody's would be.
@@ -24,7 +24,7 @@ func (d *Drill) Write(ctx context.Context) (string, *quality.Quality, error) {
 	}
 	d.fit(all)
 	text := d.groups(all)
-	rules, problems := alerts.Read([]scenarios.RuleFile{{Name: "the written rules", Text: text}})
+	rules, problems := alerts.Read([]scenario.RuleFile{{Name: "the written rules", Text: text}})
 	if len(problems) > 0 {
 		return "", nil, problems[0]
 	}

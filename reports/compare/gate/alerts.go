@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // IsUnchanged reports whether two scenarios give the same results, so that one set of runs serves
 // both. The hash leaves out Strimzi's pod names, but alert rules may select series by them.
-func IsUnchanged(before, now *scenarios.Spec) bool {
-	samePods := func(a, b scenarios.Cluster) bool { return reflect.DeepEqual(a.Strimzi, b.Strimzi) }
+func IsUnchanged(before, now *scenario.Spec) bool {
+	samePods := func(a, b scenario.Cluster) bool { return reflect.DeepEqual(a.Strimzi, b.Strimzi) }
 	return before.SHA256 == now.SHA256 && (len(now.Alerts) == 0 || slices.EqualFunc(before.Clusters, now.Clusters, samePods))
 }
 

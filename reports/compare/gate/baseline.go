@@ -12,7 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Format is the number of the baseline's format (CONTRIBUTING.md).
@@ -34,11 +34,11 @@ type Entry struct {
 	Figures    map[string]string `yaml:"figures"`
 	Changes    []string          `yaml:"set"` // PATH=VALUE of --set
 	Text       string            `yaml:"text"`
-	Files      []scenarios.File  `yaml:"files"` // that it reads, such as its settings
+	Files      []scenario.File   `yaml:"files"` // that it reads, such as its settings
 }
 
 // EntryOf is what a baseline keeps of a scenario that was read from source.
-func EntryOf(source string, spec *scenarios.Spec, guarantees []string, figures []Figure) Entry {
+func EntryOf(source string, spec *scenario.Spec, guarantees []string, figures []Figure) Entry {
 	e := Entry{Name: spec.Name, Source: source, Guarantees: guarantees, Text: spec.Text, Files: spec.Files, Figures: map[string]string{}}
 	for _, o := range spec.Overrides {
 		e.Changes = append(e.Changes, o.String())

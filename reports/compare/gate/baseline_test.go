@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func example() *Baseline {
@@ -15,7 +15,7 @@ func example() *Baseline {
 			Name: "payments", Source: "kafka/payments.yaml", Guarantees: []string{"app → events: 2 copies when a record is acknowledged"},
 			Figures: map[string]string{"records.lost.acked": "12.3", "produce.stall": "8.7 s"}, Changes: []string{"seed=7"},
 			Text:  "scenario: payments\n\n# a comment with ünicode → and a \"quote\"\nduration: 1 min\n",
-			Files: []scenarios.File{{Name: "server.properties", Text: "min.insync.replicas=2\n"}},
+			Files: []scenario.File{{Name: "server.properties", Text: "min.insync.replicas=2\n"}},
 		},
 		{Name: "42", Source: "-", Text: "scenario: 42"},
 	}}
@@ -81,7 +81,7 @@ func FuzzBaselineText(f *testing.F) {
 		if text == "" || strings.ToValidUTF8(text, "") != text || strings.Contains(text, "<<<<<<<") || strings.Contains(text, ">>>>>>>") || strings.Contains(text, "=======") {
 			t.Skip()
 		}
-		b := &Baseline{Scenarios: []Entry{{Name: "x" + text, Source: text, Text: text, Files: []scenarios.File{{Name: text, Text: text}}, Guarantees: []string{text}}}}
+		b := &Baseline{Scenarios: []Entry{{Name: "x" + text, Source: text, Text: text, Files: []scenario.File{{Name: text, Text: text}}, Guarantees: []string{text}}}}
 		out := written(t, b)
 		got, err := Read([]byte(out))
 		if err != nil {

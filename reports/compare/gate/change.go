@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Scope selects the figures that are comparable between two versions of a scenario.
@@ -178,7 +178,7 @@ func Deleted(s Stored) (Case, bool) {
 }
 
 // GuaranteeLines returns a scenario's guarantees as a baseline lists them for reviewers.
-func GuaranteeLines(spec *scenarios.Spec) []string {
+func GuaranteeLines(spec *scenario.Spec) []string {
 	var lines []string
 	for _, g := range append(guarantee.Of(spec), guarantee.Retention(spec)...) {
 		lines = append(lines, strings.Join(g.Subjects, ", ")+": "+g.Words)

@@ -6,7 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A change is a line that is not as the baseline has it.
@@ -18,7 +19,7 @@ type change struct {
 
 // Locate gives what needs a reader the line whose change has brought it about: of a setting that the finding speaks of, else
 // the first that changed. What the scenario asks for anew stays at its own line.
-func (c *Case) Locate(before, now *scenarios.Spec) {
+func (c *Case) Locate(before, now *scenario.Spec) {
 	if before == nil {
 		return
 	}
@@ -35,16 +36,16 @@ func (c *Case) Locate(before, now *scenarios.Spec) {
 }
 
 // changes are those of settings, in whichever file they stand, and then the first of the text.
-func changes(before, now *scenarios.Spec) []change {
-	was := make(map[string]scenarios.InEffect)
-	eachSetting(before, func(of string, e scenarios.InEffect) { was[of] = e })
+func changes(before, now *scenario.Spec) []change {
+	was := make(map[string]scenario.InEffect)
+	eachSetting(before, func(of string, e scenario.InEffect) { was[of] = e })
 	var all []change
-	eachSetting(now, func(of string, e scenarios.InEffect) {
+	eachSetting(now, func(of string, e scenario.InEffect) {
 		from := e.From
 		if e.Default != "" { // nobody says it any more
 			from, _, _ = strings.Cut(was[of].From, ":")
 		}
-		if was[of].Value != e.Value && e.Status == scenarios.Modelled && from != "" && from != "--set" {
+		if was[of].Value != e.Value && e.Status == kafkaconfig.Modelled && from != "" && from != "--set" {
 			all = append(all, changeAt(e.Name, from, now.Source))
 		}
 	})
@@ -57,7 +58,7 @@ func changes(before, now *scenarios.Spec) []change {
 	return all
 }
 
-func eachSetting(s *scenarios.Spec, visit func(of string, e scenarios.InEffect)) {
+func eachSetting(s *scenario.Spec, visit func(of string, e scenario.InEffect)) {
 	for _, of := range s.InEffect() {
 		for _, owner := range of.Paths {
 			for _, e := range of.Settings {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // exposure counts the faults of one kind that a scenario's objectives are tested against. A trace
@@ -20,7 +20,7 @@ type exposure struct {
 	beginInWarmup, endInWarmup int
 }
 
-func exposureOf(spec *scenarios.Spec, kind scenarios.FaultKind) exposure {
+func exposureOf(spec *scenario.Spec, kind scenario.FaultKind) exposure {
 	var e exposure
 	add := func(at, length time.Duration) {
 		if at >= spec.Duration {
@@ -57,7 +57,7 @@ func compareFaults(from *node) {
 	if len(from.spec.Objectives) == 0 {
 		return
 	}
-	for _, kind := range scenarios.Kinds() {
+	for _, kind := range scenario.Kinds() {
 		was := exposureOf(from.spec, kind)
 		if !was.occurs() {
 			continue
@@ -82,7 +82,7 @@ func compareFaults(from *node) {
 
 // describeHiddenFault explains how the end of the run or the warm-up now hides a fault of a kind that
 // both scenarios have. It returns "" if no fault is hidden.
-func describeHiddenFault(l *link, kind scenarios.FaultKind, was, is exposure) string {
+func describeHiddenFault(l *link, kind scenario.FaultKind, was, is exposure) string {
 	before, after := l.from.spec, l.to.spec
 	spell := func(d time.Duration) string { return result.Quantity(d.Seconds(), "s") }
 	isShorter := func(now, old time.Duration) bool { return now.Seconds() < old.Seconds()*(1-worsening/100.0) }
@@ -106,8 +106,8 @@ func describeHiddenFault(l *link, kind scenarios.FaultKind, was, is exposure) st
 }
 
 // hasObjectiveAfterWarmup reports whether a scenario has an objective on a metric that excludes the warm-up.
-func hasObjectiveAfterWarmup(spec *scenarios.Spec) bool {
-	return slices.ContainsFunc(spec.Objectives, func(o scenarios.Objective) bool {
+func hasObjectiveAfterWarmup(spec *scenario.Spec) bool {
+	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		name, _ := result.SplitName(o.Metric)
 		return strings.HasPrefix(name, "lag.") || strings.HasSuffix(name, ".latency") || name == "produce.stall"
 	})

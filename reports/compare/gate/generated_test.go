@@ -9,6 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A project is a generated folder of scenario files. Values come from small sets, so that topics and
@@ -113,17 +115,17 @@ func (f *testFile) text() string {
 		"\nconsumers:" + next + strings.Join(groups, next) + "\nobjectives:" + next + strings.Join(objectives, next) + "\n"
 }
 
-func mustParse(t *testing.T, text string) *scenarios.Spec {
+func mustParse(t *testing.T, text string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
 	if len(problems) > 0 {
-		t.Fatal(scenarios.RenderProblems([]byte(text), problems))
+		t.Fatal(parse.RenderProblems([]byte(text), problems))
 	}
 	return spec
 }
 
 // parse parses the files. Cache holds the results by text.
-func (p *project) parse(t *testing.T, cache map[string]*scenarios.Spec) []Current {
+func (p *project) parse(t *testing.T, cache map[string]*scenario.Spec) []Current {
 	t.Helper()
 	var all []Current
 	for _, f := range p.files {
@@ -336,7 +338,7 @@ func check(before, after []Current) (failures, notes []string) {
 func TestCosmeticChangesPassAndHideNothing(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(effort.Choose(1, 2, 20)) {
-		cache := map[string]*scenarios.Spec{}
+		cache := map[string]*scenario.Spec{}
 		before := newProject(seed).parse(t, cache)
 		for _, cosmetic := range cosmeticEdits() {
 			p := newProject(seed)

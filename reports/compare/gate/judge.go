@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Side is a scenario with its judged result.
 type Side struct {
-	Spec *scenarios.Spec
+	Spec *scenario.Spec
 	Set  *result.Set
 }
 

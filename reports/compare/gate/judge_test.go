@@ -7,7 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // losing is a result whose runs lose about so many acknowledged records.
@@ -29,7 +30,7 @@ func verdict(expression string, v result.Verdict) result.ObjectiveResult {
 func TestWhatMakesAChangeWorse(t *testing.T) {
 	t.Parallel()
 	const none = "records.lost.acked == 0"
-	spec := &scenarios.Spec{Name: "payments", Text: "scenario: payments\nobjectives:\n  - " + none + "\n"}
+	spec := &scenario.Spec{Name: "payments", Text: "scenario: payments\nobjectives:\n  - " + none + "\n"}
 	before := func(lost float64, v ...result.ObjectiveResult) *Side { return &Side{spec, losing(t, lost, v...)} }
 	for _, c := range []struct {
 		name  string
@@ -102,9 +103,9 @@ producers: [{name: shop, topic: payments, rate: 10/s, record_size: 1 KiB, config
 objectives:
   - records.lost.acked == 0
 `
-	parse := func(text, settings string) *scenarios.Spec {
+	parse := func(text, settings string) *scenario.Spec {
 		read := func(string) ([]byte, error) { return []byte(settings), nil }
-		spec, problems := scenarios.ParseFiles("kafka/payments.yaml", []byte(text), nil, read)
+		spec, problems := parse.Scenario("kafka/payments.yaml", []byte(text), parse.Options{ReadFile: read})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

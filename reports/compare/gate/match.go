@@ -6,19 +6,19 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Stored scenario is an entry of the baseline, parsed.
 type Stored struct {
 	Entry *Entry
-	Spec  *scenarios.Spec
+	Spec  *scenario.Spec
 }
 
 // A Current scenario is one that is being checked.
 type Current struct {
 	Source string // its file, with forward slashes
-	Spec   *scenarios.Spec
+	Spec   *scenario.Spec
 }
 
 // A link connects a stored scenario to a current one that has some or all of its topics.
@@ -33,7 +33,7 @@ type link struct {
 type node struct {
 	source  string
 	entry   *Entry // nil for a current scenario
-	spec    *scenarios.Spec
+	spec    *scenario.Spec
 	setup   *guarantee.Setup
 	links   []*link // the first one is to the closest counterpart
 	primary bool    // the first link pairs the scenarios as wholes
@@ -130,8 +130,8 @@ func linkMostSimilar(before, after []*node) {
 }
 
 // similarity is the share of words that two scenarios and their files have in common (Dice's coefficient).
-func similarity(a, b *scenarios.Spec) float64 {
-	words := func(s *scenarios.Spec) []string {
+func similarity(a, b *scenario.Spec) float64 {
+	words := func(s *scenario.Spec) []string {
 		texts := []string{s.Text}
 		for _, f := range s.Files {
 			texts = append(texts, f.Text)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const shop = `scenario: shop
@@ -148,8 +148,8 @@ func TestWhichObjectivesAreLooser(t *testing.T) {
 
 func TestRenamedPodsAreAChangeForAlertRules(t *testing.T) {
 	t.Parallel()
-	spec := func(cluster string, ruleFiles int) *scenarios.Spec {
-		return &scenarios.Spec{Clusters: []scenarios.Cluster{{Strimzi: &scenarios.StrimziNames{Cluster: cluster}}}, Alerts: make([]scenarios.RuleFile, ruleFiles)}
+	spec := func(cluster string, ruleFiles int) *scenario.Spec {
+		return &scenario.Spec{Clusters: []scenario.Cluster{{Strimzi: &scenario.StrimziNames{Cluster: cluster}}}, Alerts: make([]scenario.RuleFile, ruleFiles)}
 	}
 	if IsUnchanged(spec("prod", 1), spec("main", 1)) {
 		t.Error("renamed pods count as unchanged although there are alert rules")

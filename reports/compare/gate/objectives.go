@@ -6,19 +6,19 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A condition is an objective in a normal form, so that objectives that are written differently can
 // be compared.
 type condition struct {
-	scenarios.Objective
+	scenario.Objective
 	subject string // the metric without labels, or alert(RULE)
-	labels  []scenarios.Label
-	metric  scenarios.Metric // zero for an alert
+	labels  []scenario.Label
+	metric  scenario.Metric // zero for an alert
 }
 
-func conditionOf(o *scenarios.Objective) condition {
+func conditionOf(o *scenario.Objective) condition {
 	c := condition{Objective: *o}
 	if o.Alert != nil {
 		c.subject, c.labels = "alert("+o.Alert.Rule+")", o.Alert.Labels
@@ -26,28 +26,28 @@ func conditionOf(o *scenarios.Objective) condition {
 	}
 	subject, labels := result.SplitName(o.Metric)
 	c.subject = subject
-	c.metric, _ = scenarios.MetricByName(subject)
+	c.metric, _ = scenario.MetricByName(subject)
 	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
 		if name, value, found := strings.Cut(pair, "="); found {
-			c.labels = append(c.labels, scenarios.Label{Name: name, Value: value})
+			c.labels = append(c.labels, scenario.Label{Name: name, Value: value})
 		}
 	}
 	switch c.Aggregate {
-	case scenarios.AggregateNone:
-		c.Aggregate = scenarios.AggregateMean
-	case scenarios.AggregateMedian:
-		c.Aggregate, c.Quantile = scenarios.AggregateQuantile, 0.5
-	case scenarios.AggregateMean, scenarios.AggregateMin, scenarios.AggregateMax, scenarios.AggregateQuantile, scenarios.AggregateProbability:
+	case scenario.AggregateNone:
+		c.Aggregate = scenario.AggregateMean
+	case scenario.AggregateMedian:
+		c.Aggregate, c.Quantile = scenario.AggregateQuantile, 0.5
+	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateQuantile, scenario.AggregateProbability:
 	}
 	// No metric is negative, so a mean of 0 means 0 in every run. Counts are whole numbers.
-	if c.Op == scenarios.OpEqual && c.Value == 0 {
-		c.Op = scenarios.OpLessEqual
+	if c.Op == scenario.OpEqual && c.Value == 0 {
+		c.Op = scenario.OpLessEqual
 	}
-	if c.Aggregate == scenarios.AggregateMax && c.metric.Kind == scenarios.Count && c.Op == scenarios.OpLess && c.Value == 1 {
-		c.Op, c.Value = scenarios.OpLessEqual, 0
+	if c.Aggregate == scenario.AggregateMax && c.metric.Kind == scenario.Count && c.Op == scenario.OpLess && c.Value == 1 {
+		c.Op, c.Value = scenario.OpLessEqual, 0
 	}
-	if c.Aggregate == scenarios.AggregateMean && c.Op == scenarios.OpLessEqual && c.Value == 0 {
-		c.Aggregate = scenarios.AggregateMax
+	if c.Aggregate == scenario.AggregateMean && c.Op == scenario.OpLessEqual && c.Value == 0 {
+		c.Aggregate = scenario.AggregateMax
 	}
 	return c
 }
@@ -80,38 +80,38 @@ func (c condition) renamed(names renames) condition {
 	return c
 }
 
-func isUpperBound(op scenarios.Op) bool { return op == scenarios.OpLess || op == scenarios.OpLessEqual }
+func isUpperBound(op scenario.Op) bool { return op == scenario.OpLess || op == scenario.OpLessEqual }
 
-func isLowerBound(op scenarios.Op) bool {
-	return op == scenarios.OpGreater || op == scenarios.OpGreaterEqual
+func isLowerBound(op scenario.Op) bool {
+	return op == scenario.OpGreater || op == scenario.OpGreaterEqual
 }
 
 // isNear reports whether two numbers differ only by rounding, as 99.9 % and 0.999 do.
 func isNear(a, b float64) bool { return math.Abs(a-b) <= 1e-15*math.Abs(b) }
 
 // boundImplies reports whether every x with "x op value" also has "x otherOp other".
-func boundImplies(op scenarios.Op, value float64, otherOp scenarios.Op, other float64) bool {
-	inclusive := otherOp == scenarios.OpLessEqual || otherOp == scenarios.OpGreaterEqual
+func boundImplies(op scenario.Op, value float64, otherOp scenario.Op, other float64) bool {
+	inclusive := otherOp == scenario.OpLessEqual || otherOp == scenario.OpGreaterEqual
 	switch {
 	case isNear(value, other):
-		return op == otherOp || inclusive && op == scenarios.OpEqual ||
-			op == scenarios.OpLess && otherOp == scenarios.OpLessEqual || op == scenarios.OpGreater && otherOp == scenarios.OpGreaterEqual
+		return op == otherOp || inclusive && op == scenario.OpEqual ||
+			op == scenario.OpLess && otherOp == scenario.OpLessEqual || op == scenario.OpGreater && otherOp == scenario.OpGreaterEqual
 	case value < other:
-		return isUpperBound(otherOp) && (isUpperBound(op) || op == scenarios.OpEqual)
+		return isUpperBound(otherOp) && (isUpperBound(op) || op == scenario.OpEqual)
 	}
-	return isLowerBound(otherOp) && (isLowerBound(op) || op == scenarios.OpEqual)
+	return isLowerBound(otherOp) && (isLowerBound(op) || op == scenario.OpEqual)
 }
 
 // rank places an aggregate between the minimum (0) and the maximum (1). It is NaN for a mean.
 func (c condition) rank() float64 {
 	switch c.Aggregate {
-	case scenarios.AggregateMin:
+	case scenario.AggregateMin:
 		return 0
-	case scenarios.AggregateMax:
+	case scenario.AggregateMax:
 		return 1
-	case scenarios.AggregateQuantile:
+	case scenario.AggregateQuantile:
 		return c.Quantile
-	case scenarios.AggregateNone, scenarios.AggregateMean, scenarios.AggregateMedian, scenarios.AggregateProbability:
+	case scenario.AggregateNone, scenario.AggregateMean, scenario.AggregateMedian, scenario.AggregateProbability:
 	}
 	return math.NaN()
 }
@@ -126,11 +126,11 @@ func (c condition) isAsStrictAs(other condition) bool {
 	switch {
 	case c.Alert != nil && (c.Alert.Never || other.Alert.Never):
 		return c.Alert.Never == other.Alert.Never
-	case other.Op == scenarios.OpGreaterEqual && other.Value == 0: // always true
+	case other.Op == scenario.OpGreaterEqual && other.Value == 0: // always true
 		return true
 	case !boundImplies(c.Op, c.Value, other.Op, other.Value):
 		return false
-	case c.Aggregate == scenarios.AggregateProbability || other.Aggregate == scenarios.AggregateProbability:
+	case c.Aggregate == scenario.AggregateProbability || other.Aggregate == scenario.AggregateProbability:
 		return c.Aggregate == other.Aggregate && c.hasStricterEvent(other)
 	case c.Aggregate == other.Aggregate && isNear(c.Quantile, other.Quantile):
 		return true
@@ -149,22 +149,22 @@ func (c condition) hasStricterEvent(other condition) bool {
 
 // covers reports whether c applies to everything that other's labels select.
 func (c condition) covers(other condition) bool {
-	subset := func(a, b []scenarios.Label) bool {
-		return !slices.ContainsFunc(a, func(l scenarios.Label) bool { return !slices.Contains(b, l) })
+	subset := func(a, b []scenario.Label) bool {
+		return !slices.ContainsFunc(a, func(l scenario.Label) bool { return !slices.Contains(b, l) })
 	}
 	if c.Alert != nil && !c.Alert.Never { // more labels leave fewer alerts that can satisfy it
 		return subset(other.labels, c.labels)
 	}
-	wider := c.Alert != nil || c.boundsEveryValue() || c.metric.Kind == scenarios.Count && isUpperBound(c.Op) && c.Aggregate != scenarios.AggregateProbability
+	wider := c.Alert != nil || c.boundsEveryValue() || c.metric.Kind == scenario.Count && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability
 	return subset(c.labels, other.labels) && (wider || len(c.labels) == len(other.labels))
 }
 
 // boundsEveryValue reports whether the condition holds for a whole exactly if it holds for each part.
 func (c condition) boundsEveryValue() bool {
-	if c.metric.Kind == scenarios.DistributionKind {
+	if c.metric.Kind == scenario.DistributionKind {
 		return c.rank() == 1 && isUpperBound(c.Op) || c.rank() == 0 && isLowerBound(c.Op)
 	}
-	return c.rank() == 1 && c.Op == scenarios.OpLessEqual && c.Value == 0
+	return c.rank() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
 }
 
 // compareObjectives reports the objectives of a stored scenario that were removed or loosened.
@@ -184,7 +184,7 @@ func compareObjectives(from *node) {
 		text := "objective removed: " + was.Expression
 		// A successor has the same subject and is not itself an objective of the baseline.
 		if j := slices.IndexFunc(current[k], func(is condition) bool {
-			return is.subject == was.subject && !slices.ContainsFunc(from.spec.Objectives, func(o scenarios.Objective) bool { return o.Expression == is.Expression })
+			return is.subject == was.subject && !slices.ContainsFunc(from.spec.Objectives, func(o scenario.Objective) bool { return o.Expression == is.Expression })
 		}); j >= 0 {
 			text = "objective loosened: " + current[k][j].Expression + "; before: " + was.Expression
 		}
@@ -256,7 +256,7 @@ func requirements(l *link, was condition) []condition {
 }
 
 // isKept reports whether the current conditions together are at least as strict as a required one.
-func isKept(required condition, current []condition, spec *scenarios.Spec) bool {
+func isKept(required condition, current []condition, spec *scenario.Spec) bool {
 	implied := func(r condition) bool {
 		return slices.ContainsFunc(current, func(is condition) bool { return is.implies(r) })
 	}
@@ -265,14 +265,14 @@ func isKept(required condition, current []condition, spec *scenarios.Spec) bool 
 	}
 	for _, kind := range append(entityKinds(), "cluster") {
 		names, r := namesOf(spec, kind), required
-		at := slices.IndexFunc(r.labels, func(l scenarios.Label) bool { return l.Name == kind })
+		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })
 		if at >= 0 && len(names) == 1 { // the label selects everything
 			if r.labels = slices.Delete(slices.Clone(r.labels), at, at+1); implied(r) {
 				return true
 			}
 		}
 		if at < 0 && (len(names) == 1 || len(names) > 1 && r.boundsEveryValue()) && !slices.ContainsFunc(names, func(name string) bool {
-			r.labels = append(slices.Clone(required.labels), scenarios.Label{Name: kind, Value: name})
+			r.labels = append(slices.Clone(required.labels), scenario.Label{Name: kind, Value: name})
 			return !implied(r)
 		}) {
 			return true

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // renames maps the names in a stored scenario to those in a current one. Its keys are the labels of
@@ -68,20 +68,20 @@ func pairByNameThenOrder(before, after []string) []guarantee.Pair {
 }
 
 // nameFields returns pointers to the names of one kind in a scenario.
-func nameFields(s *scenarios.Spec, kind string) []*string {
+func nameFields(s *scenario.Spec, kind string) []*string {
 	switch kind {
 	case "topic":
-		return fields(s.Topics, func(t *scenarios.Topic) *string { return &t.Name })
+		return fields(s.Topics, func(t *scenario.Topic) *string { return &t.Name })
 	case "producer":
-		return fields(s.Producers, func(p *scenarios.Producer) *string { return &p.Name })
+		return fields(s.Producers, func(p *scenario.Producer) *string { return &p.Name })
 	case "group":
-		return fields(s.Groups, func(g *scenarios.Group) *string { return &g.Name })
+		return fields(s.Groups, func(g *scenario.Group) *string { return &g.Name })
 	case "cluster":
-		return fields(s.Clusters, func(c *scenarios.Cluster) *string { return &c.Name })
+		return fields(s.Clusters, func(c *scenario.Cluster) *string { return &c.Name })
 	case "service":
-		return fields(s.Services, func(v *scenarios.Service) *string { return &v.Name })
+		return fields(s.Services, func(v *scenario.Service) *string { return &v.Name })
 	case "caller":
-		return fields(s.Requests, func(r *scenarios.Requests) *string { return &r.Name })
+		return fields(s.Requests, func(r *scenario.Requests) *string { return &r.Name })
 	}
 	return nil
 }
@@ -94,7 +94,7 @@ func fields[T any](all []T, field func(*T) *string) []*string {
 	return out
 }
 
-func namesOf(s *scenarios.Spec, kind string) []string {
+func namesOf(s *scenario.Spec, kind string) []string {
 	var names []string
 	for _, name := range nameFields(s, kind) {
 		names = append(names, *name)
@@ -121,7 +121,7 @@ func (m nameMap) current(was string) string {
 //
 // An objective that the current scenario has in an equivalent form takes that form's text, so that
 // a known failure is recognized.
-func (c *Change) Align(before, now *scenarios.Spec) (aligned *scenarios.Spec, renamed bool) {
+func (c *Change) Align(before, now *scenario.Spec) (aligned *scenario.Spec, renamed bool) {
 	s := *before
 	s.Topics, s.Producers, s.Groups = slices.Clone(s.Topics), slices.Clone(s.Producers), slices.Clone(s.Groups)
 	s.Clusters, s.Services, s.Requests = slices.Clone(s.Clusters), slices.Clone(s.Services), slices.Clone(s.Requests)

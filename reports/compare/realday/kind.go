@@ -3,7 +3,7 @@ package realday
 import (
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 )
 
@@ -125,7 +125,7 @@ func kindOf(heading string) Kind {
 	if squashed := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name)); strings.HasSuffix(squashed, "recordslagmax") && !strings.Contains(labels, "partition=") {
 		return WorstLag
 	}
-	switch scenarios.LagMetric(name) {
+	switch parse.LagMetric(name) {
 	case "total_lag":
 		return Lag
 	case "max_lag":

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // The ways to keep tenants apart, or not to.
@@ -24,7 +24,7 @@ const (
 type Run struct {
 	Way   string
 	Alone int // Islands: whose it is, by its place among the tenants
-	Spec  *scenarios.Spec
+	Spec  *scenario.Spec
 	Set   *result.Set
 	Price float64 // of its brokers, a month; 0: not known
 }
@@ -65,7 +65,7 @@ type Tenant struct {
 }
 
 // Of puts runs side by side. Those of one way follow each other, and islands come in the order of the tenants.
-func Of(all []scenarios.Tenant, runs []Run, notes []string) *Table {
+func Of(all []scenario.Tenant, runs []Run, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
 		Version: first.Version, Scenario: first.Scenario, Plane: first.Plane, Replications: first.Replications, Seed: first.Seed,
@@ -96,7 +96,7 @@ func Of(all []scenarios.Tenant, runs []Run, notes []string) *Table {
 	return t
 }
 
-func tenantOf(x *scenarios.Tenant, run *Run) Tenant {
+func tenantOf(x *scenario.Tenant, run *Run) Tenant {
 	nothing := result.Figure(math.NaN())
 	out := Tenant{Name: x.Name, Brokers: len(run.Spec.Clusters[0].Brokers), Median: nothing, P99: nothing, Lag: nothing}
 	raise := func(f *result.Figure, metric, column string) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mostColumns is how many figures of a run a terminal of 80 columns has room for, and mostOfYears how many
@@ -55,7 +55,7 @@ func (c *Column) fillUnit(runs []Run) {
 
 // promises reports whether a group of a run says what becomes of records whose member dies, which costs latency.
 func promises(run Run) bool {
-	return slices.ContainsFunc(run.Spec.Groups, func(g scenarios.Group) bool { return g.Delivery != 0 })
+	return slices.ContainsFunc(run.Spec.Groups, func(g scenario.Group) bool { return g.Delivery != 0 })
 }
 
 // same reports whether a figure is the same in all runs.
@@ -195,7 +195,7 @@ func mean(metric, title string) Column {
 }
 
 // asked is what an objective judges.
-func asked(o *scenarios.Objective) Column {
+func asked(o *scenario.Objective) Column {
 	name := judged(o)
 	c := Column{Name: name, Title: titleOf(name), Metric: o.Metric, Asked: true, of: func(run *Run) float64 {
 		for i := range run.Set.Objectives {
@@ -205,15 +205,15 @@ func asked(o *scenarios.Objective) Column {
 		}
 		return math.NaN()
 	}}
-	if o.Aggregate == scenarios.AggregateProbability {
+	if o.Aggregate == scenario.AggregateProbability {
 		c.Unit = "ratio"
 	}
 	return c
 }
 
 // judged is the part of an objective that is compared: max(lag.time), records.lost.acked.
-func judged(o *scenarios.Objective) string {
-	if o.Aggregate == scenarios.AggregateNone {
+func judged(o *scenario.Objective) string {
+	if o.Aggregate == scenario.AggregateNone {
 		return o.Metric
 	}
 	call, _, _ := strings.Cut(o.Expression, ")")

@@ -8,18 +8,18 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Kind says what a scenario is to have instead of its autoscaler if only the kind is varied: what
 // both kinds know stays, the rest is the new kind's default. changes are PATH=VALUE; note says in
 // words what became of it. Without changes the value is to be taken as it is: the key is no kind,
 // or the scenario has that kind already.
-func Kind(spec *scenarios.Spec, key, kind string) (changes []string, note string) {
+func Kind(spec *scenario.Spec, key, kind string) (changes []string, note string) {
 	group, is := strings.CutSuffix(key, ".autoscaler.kind")
 	name, in := strings.CutPrefix(group, "consumers.")
-	i := slices.IndexFunc(spec.Groups, func(g scenarios.Group) bool {
+	i := slices.IndexFunc(spec.Groups, func(g scenario.Group) bool {
 		same, _ := path.Match(name, g.Name) // a group with a count is called by its pattern
 		return same
 	})
@@ -65,7 +65,7 @@ func Kind(spec *scenarios.Spec, key, kind string) (changes []string, note string
 const usualInterval = 15 * time.Second
 
 // partitions is how many members can have work.
-func partitions(spec *scenarios.Spec, g *scenarios.Group) int {
+func partitions(spec *scenario.Spec, g *scenario.Group) int {
 	n := 0
 	for _, t := range g.Topics {
 		n += spec.Topics[t].Partitions
@@ -74,7 +74,7 @@ func partitions(spec *scenarios.Spec, g *scenarios.Group) int {
 }
 
 // speed is how many records a second a pod can process; 0: any number.
-func speed(g *scenarios.Group) float64 {
+func speed(g *scenario.Group) float64 {
 	if g.Processing.Takes() <= 0 {
 		return 0
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Losses are the records that a run lost, by whether anybody was told. Neither is known where producers with acks=0
@@ -43,7 +43,7 @@ func lossesOf(run *Run) Losses {
 
 // unanswered says whether some producer asks for no acknowledgement, so that nobody is told what it loses.
 func unanswered(run *Run) bool {
-	return slices.ContainsFunc(run.Spec.Producers, func(p scenarios.Producer) bool { return p.Config.Acks == scenarios.AcksNone })
+	return slices.ContainsFunc(run.Spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone })
 }
 
 // Heard says whether all that producers lose is in the result: days and years do not count what is lost with acks=0.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An option is far worse than another if one of its harms is farWorse times as large; the text always says so.
@@ -55,8 +55,8 @@ func (h *harm) exceeds(a, b *Run, factor float64) bool {
 }
 
 // hasObjective reports whether the scenario says how much of the harm is acceptable.
-func (h *harm) hasObjective(spec *scenarios.Spec) bool {
-	return slices.ContainsFunc(spec.Objectives, func(o scenarios.Objective) bool {
+func (h *harm) hasObjective(spec *scenario.Spec) bool {
+	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		return slices.ContainsFunc(h.objectives, func(prefix string) bool { return strings.HasPrefix(o.Metric, prefix) })
 	})
 }

@@ -8,13 +8,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // option is a yearly run with one objective on the given metric.
 func option(name, objective string, verdict result.Verdict, price, silent, rejected float64) Run {
 	run := judgedRun(name, verdict)
-	run.Price, run.Spec.Objectives = price, []scenarios.Objective{{Metric: objective}}
+	run.Price, run.Spec.Objectives = price, []scenario.Objective{{Metric: objective}}
 	run.Set.Years = &result.Years{Span: 1}
 	run.Set.Metrics = []result.Metric{{Name: "records.lost.acked", Mean: silent}, {Name: "records.lost.buffer", Mean: rejected}}
 	return run
@@ -110,7 +111,7 @@ func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
 	var runs []Run
 	for i, lag := range []float64{50, 31, 30} {
 		run := judgedRun(fmt.Sprint(i+1), result.Fail)
-		run.Spec.Objectives = []scenarios.Objective{{Metric: "lag.time", Value: 10}}
+		run.Spec.Objectives = []scenario.Objective{{Metric: "lag.time", Value: 10}}
 		run.Set.Objectives[0].Observed, run.Set.Objectives[0].Unit = lag, "s"
 		runs = append(runs, run)
 	}

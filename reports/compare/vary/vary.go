@@ -10,13 +10,13 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Run is the scenario with one value for each key, and its result, which is judged.
 type Run struct {
 	Values []string // as the user gave them, in the order of the keys
-	Spec   *scenarios.Spec
+	Spec   *scenario.Spec
 	Set    *result.Set
 	Price  float64 // of its cluster, in US dollars per month; 0: not known
 }
@@ -119,7 +119,7 @@ const priceNote = "Prices are AWS list prices for the scenario's brokers, their 
 // verdictOf is whether a run meets all objectives. What nobody counts meets none.
 func verdictOf(run *Run) result.Verdict {
 	verdict := worst(run.Set.Objectives)
-	if verdict == result.Pass && !Heard(run) && slices.ContainsFunc(run.Spec.Objectives, func(o scenarios.Objective) bool { return aboutLosses(o.Metric) }) {
+	if verdict == result.Pass && !Heard(run) && slices.ContainsFunc(run.Spec.Objectives, func(o scenario.Objective) bool { return aboutLosses(o.Metric) }) {
 		return result.NoData
 	}
 	return verdict
@@ -174,12 +174,12 @@ func (t *Table) warn() {
 }
 
 // withoutSpareReplica warns of topics whose writes stop whenever a single broker is down.
-func withoutSpareReplica(spec *scenarios.Spec) []string {
+func withoutSpareReplica(spec *scenario.Spec) []string {
 	var names []string
 	for i := range spec.Topics {
 		topic := &spec.Topics[i]
-		waitsForAll := func(p scenarios.Producer) bool {
-			return p.Config.Acks == scenarios.AcksAll && slices.Contains(p.Writes(), i)
+		waitsForAll := func(p scenario.Producer) bool {
+			return p.Config.Acks == scenario.AcksAll && slices.Contains(p.Writes(), i)
 		}
 		if topic.LacksSpareReplica() && slices.ContainsFunc(spec.Producers, waitsForAll) {
 			names = append(names, topic.Name)

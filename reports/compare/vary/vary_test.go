@@ -8,6 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestValuesStandBetweenCommas(t *testing.T) {
@@ -51,7 +53,7 @@ func TestLongValuesHaveShortNames(t *testing.T) {
 }
 
 // group is a scenario whose group has members that process 2,500 records a second.
-func group(t *testing.T, readers string) *scenarios.Spec {
+func group(t *testing.T, readers string) *scenario.Spec {
 	t.Helper()
 	spec, problems := scenarios.Parse("s.yaml", []byte(`scenario: s
 duration: 1 h
@@ -85,9 +87,9 @@ func TestAnotherKindKeepsWhatItKnows(t *testing.T) {
 			t.Errorf("%s becomes %q (%s), want %s", c.readers, changes, note, last)
 			continue
 		}
-		var sets []scenarios.Override
+		var sets []scenario.Override
 		for _, change := range changes {
-			o, err := scenarios.ParseOverride(change)
+			o, err := parse.ParseOverride(change)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -111,7 +113,7 @@ func judgedRun(value string, verdicts ...result.Verdict) Run {
 	for _, v := range verdicts {
 		set.Objectives = append(set.Objectives, result.ObjectiveResult{Expression: "x < 1", Verdict: v})
 	}
-	return Run{Values: []string{value}, Spec: &scenarios.Spec{}, Set: set}
+	return Run{Values: []string{value}, Spec: &scenario.Spec{}, Set: set}
 }
 
 // TestTheCheapestValueIsNamed where it is not the first one that is enough.
@@ -191,8 +193,8 @@ func TestNinesOfNoLossAreAtLeast(t *testing.T) {
 // and acks=0, of which nobody hears, neither wins nor meets an objective on losses.
 func TestYearsSayWhatThereIsToDecide(t *testing.T) {
 	t.Parallel()
-	run := func(value string, acks scenarios.Acks, acked, buffer, latency float64) Run {
-		spec := &scenarios.Spec{Producers: []scenarios.Producer{{Config: scenarios.ProducerConfig{Acks: acks}}}, Objectives: []scenarios.Objective{{Metric: "durability.end_to_end", Expression: "x > 1"}}}
+	run := func(value string, acks scenario.Acks, acked, buffer, latency float64) Run {
+		spec := &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: acks}}}, Objectives: []scenario.Objective{{Metric: "durability.end_to_end", Expression: "x > 1"}}}
 		set := &result.Set{Years: &result.Years{Span: 1, Latency: result.YearLatency{P99: latency}}, Metrics: []result.Metric{
 			{Name: "records.acked", Mean: 3.2e10}, {Name: "records.lost.acked", Mean: acked}, {Name: "records.lost.buffer", Mean: buffer},
 		}, Objectives: []result.ObjectiveResult{{Expression: "x > 1", Verdict: result.Pass}}}
@@ -200,7 +202,7 @@ func TestYearsSayWhatThereIsToDecide(t *testing.T) {
 		set.Years.Parts = []result.YearPart{{Cause: "the power", Lost: "lost.buffer", Records: 2e6}, {Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6}}
 		return Run{Values: []string{value}, Spec: spec, Set: set}
 	}
-	none, one, all := run("0", scenarios.AcksNone, 0, 10, 0.001), run("1", scenarios.AcksLeader, 1313, 2e6, 0.005), run("all", scenarios.AcksAll, 0, 2.05e6, 0.009)
+	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005), run("all", scenario.AcksAll, 0, 2.05e6, 0.009)
 	for _, c := range []struct {
 		runs  []Run
 		first int
