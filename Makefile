@@ -47,12 +47,12 @@ build: ## build bin/kafkasim
 
 # Go needs a second to find that nothing has changed, and make none. A folder counts too: it is
 # newer when a file has gone.
-bin/kafkasim: go.mod go.sum $(shell find alerts cmd harness internal models reports scenarios sim -name testdata -prune -o ! -name '*_test.go' ! -name '*.md' -print)
+bin/kafkasim: go.mod go.sum $(shell find *.go cmd harness internal models reports scenarios sim -name testdata -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@go build -o $@ ./cmd/kafkasim && touch $@
 
 dist: ## build archives for Linux, macOS and Windows with their checksums, in dist/
 	@rm -rf '$(DIST)' && mkdir -p '$(DIST)'
-	@version=$$(sed -n 's/^const version = "\(.*\)"$$/\1/p' cmd/kafkasim/version.go); \
+	@version=$$(sed -n 's/^const Version = "\(.*\)"$$/\1/p' kafkasim.go); \
 	for platform in $(PLATFORMS); do \
 		name=kafkasim-$$version-$${platform%/*}-$${platform#*/}; \
 		mkdir '$(DIST)'/$$name && tar cf - *.md docs docs/kafka.md | tar xf - -C '$(DIST)'/$$name && \

@@ -17,7 +17,7 @@ runs:
     # Tags and branches move, so the cache key is a checksum of the source files.
     - id: source
       shell: bash
-      run: echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum alerts cmd harness internal models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
+      run: echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum *.go cmd harness internal models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
     - id: built
       uses: actions/cache@v6
       with:

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -151,8 +152,7 @@ func (e *examiner) settle(ctx context.Context, spec *scenario.Spec, pair bool) (
 		return nil, nil, err
 	}
 	if set == nil { // time was up before the scenario's own number of runs was done
-		set = judged(last, spec)
-		first = set
+		set, first = last, last
 	}
 	return set, first, nil
 }
@@ -176,11 +176,8 @@ func (e *examiner) once(ctx context.Context, spec *scenario.Spec, called string,
 	defer cancel()
 	shown := *spec
 	shown.Name = called
-	p := e.watch(&shown, e.o.quiet)
-	set, err := e.simulate(limited, spec, models.Options{
-		Plane: e.o.plane, Workers: e.o.parallel, Version: version, Progress: p.update, Prices: p.prices, Stock: &e.stock, More: more,
-	})
-	p.end()
+	options := kafkasim.Options{Plane: e.o.plane, Workers: e.o.parallel}
+	set, err := e.evaluate(limited, spec, options, e.watch(&shown, e.o.quiet), func(o *models.Options) { o.More = more })
 	switch {
 	case ctx.Err() != nil:
 		return nil, &codedError{exitInterrupted, errors.New("interrupted")}

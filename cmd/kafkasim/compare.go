@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -183,18 +184,20 @@ func (s *session) runSide(ctx context.Context, side *side, o *compareOptions) er
 	shown := *side.spec
 	shown.Name = cmp.Or(side.progress, shown.Name)
 	p := s.watch(&shown, o.quiet)
-	l := &looker{spec: side.spec, run: runOptions{plane: o.plane}, from: &s.stock}
-	set, err := s.simulate(ctx, side.spec, models.Options{Studied: l.studied, Plane: o.plane, Workers: o.parallel, Version: version, Progress: p.update, Prices: p.prices, Stock: &s.stock})
+	replayer := replay.Replayer{Spec: side.spec, Plane: o.plane, Cache: &s.stock}
+	options := s.modelOptions(&runOptions{plane: o.plane, parallel: o.parallel}, p)
+	options.Studied = replayer.KeepStudy
+	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // a comparison has no verdicts
 	p.end()
 	if err != nil {
 		return broken(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
 	}
 	side.Set = set
-	if o.day.page.path == "" || len(o.day.with) > 0 || len(o.vary) > 0 || o.tenants {
+	if o.day.page.path == "" || len(o.day.with) > 0 || o.tenants {
 		return nil
 	}
-	l.set = set
-	return broken(ctx, l.cause(ctx)) // which the page of two results tells
+	replayer.Set = set
+	return broken(ctx, replayer.FindCause(ctx)) // which the page of two results tells
 }
 
 // claimForms begins the files of --json and --markdown, by their paths.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -161,16 +161,17 @@ func (s *session) runTrials(ctx context.Context, tries []trial, called []string,
 		if len(tries[i].said) <= widestProgress {
 			called[i] = tries[i].said
 		}
-		side := side{spec: tries[i].spec, progress: fmt.Sprintf("%s (%d of %d)", called[i], i+1, len(tries))}
-		if err := s.runSide(ctx, &side, o); err != nil {
+		spec, shown := tries[i].spec, *tries[i].spec
+		shown.Name = fmt.Sprintf("%s (%d of %d)", called[i], i+1, len(tries))
+		set, err := s.evaluate(ctx, spec, kafkasim.Options{Plane: o.plane, Workers: o.parallel}, s.watch(&shown, o.quiet), nil)
+		if err != nil {
 			if ctx.Err() == nil || len(runs) < 2 {
-				return nil, nil, err
+				return nil, nil, broken(ctx, fmt.Errorf("%s: %w", spec.Name, err))
 			}
 			interrupted = &codedError{exitInterrupted, fmt.Errorf("interrupted; these are the first %d of %d", len(runs), len(tries))}
 			break
 		}
-		objectives.Judge(side.Set, side.spec)
-		runs = append(runs, vary.Run{Values: tries[i].values, Spec: side.spec, Set: side.Set, Price: monthlyPrice(side.spec)})
+		runs = append(runs, vary.Run{Values: tries[i].values, Spec: spec, Set: set, Price: monthlyPrice(spec)})
 	}
 	return runs, interrupted, nil
 }

@@ -37,6 +37,11 @@ func (b block) invalid(t *testing.T, dir, whole string) string {
 		if !json.Valid([]byte(b.text)) {
 			return "this is no JSON"
 		}
+	case "go": // the examples are compiled and run as tests
+		unindented := strings.NewReplacer("\t", "").Replace
+		if !strings.Contains(unindented(content(t, root+"/example_test.go")), unindented(b.text)) {
+			return "this code is not in example_test.go"
+		}
 	case "properties":
 		for line := range strings.Lines(b.text) {
 			if !regexp.MustCompile(`^(#.*|[\w.-]+=.*)?\n$`).MatchString(line) {

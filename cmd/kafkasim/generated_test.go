@@ -22,6 +22,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/shrink"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -86,7 +87,7 @@ func newSearch(t *testing.T, name string) *search {
 	}
 	target := generate.Target{Model: name, Accepts: func(spec *scenario.Spec) error {
 		_, err := models.ChoosePlane(spec, name)
-		return cmp.Or(err, checkAlertsSupported(spec, name))
+		return cmp.Or(err, alerts.CheckSupported(spec, name))
 	}}
 	if name == "plan" {
 		target = generate.Target{Model: "batch", Accepts: func(spec *scenario.Spec) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -61,9 +62,9 @@ func (s *session) merge(ctx context.Context, names []string, o *runOptions) erro
 		return err
 	}
 	objectives.Judge(set, spec)
-	l := &looker{spec: spec, set: set, run: runOptions{plane: set.Plane}, from: &s.stock}
+	replayer := replay.Replayer{Spec: spec, Set: set, Plane: set.Plane, Cache: &s.stock}
 	// Parts that an earlier kafkasim has written merge too, without how the worst came about.
-	if err := l.cause(ctx); err != nil && !errors.Is(err, errAnotherRun) {
+	if err := replayer.FindCause(ctx); err != nil && !errors.Is(err, replay.ErrMismatch) {
 		return err
 	}
 	if err := s.deliver(set, o, out); err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -53,14 +54,14 @@ func metricsText(all []metric, width int) []byte {
 	}
 	var out bytes.Buffer
 	row := func(m metric) {
-		hang(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind), m.Meaning, width)
+		render.Hang(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind), m.Meaning, width)
 	}
 	row(metric{Name: "METRIC", Unit: "UNIT", Kind: "KIND", Meaning: "MEANING"})
 	for _, m := range all {
 		row(m)
 	}
 	out.WriteByte('\n')
-	hang(&out, "", "Without a label a metric is the total or the worst of all; with one, as in lag.records{group=readers}, "+
+	render.Hang(&out, "", "Without a label a metric is the total or the worst of all; with one, as in lag.records{group=readers}, "+
 		"it is that of a cluster, topic, producer, group or broker. With --json the labels of each are listed.", width)
 	return out.Bytes()
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path"
 	"path/filepath"
 	"slices"
@@ -14,8 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/plan/proof"
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -91,23 +91,10 @@ func (s *session) planCommand() *cobra.Command {
 	return cmd
 }
 
-// A planning is a question with its answer, and what a scenario of it is made from.
+// A planning is a capacity.Planning with the file that its load comes from.
 type planning struct {
-	catalogue *plan.Catalogue
-	question  *plan.Question
-	answer    plan.Answer
-	load      plan.Load                // of flags
-	must      []string                 // objectives of flags
-	written   string                   // where the best plan will stand as a scenario
-	file      *text                    // or of a scenario
-	spec      *scenario.Spec           // that it is
-	unsure    string                   // what is assumed of its load
-	copies    string                   // why there are so many; "": they are given
-	proofs    []proof.Proof            // of the answer's plans, in their order
-	first     float64                  // what the first one cost before the proof
-	open      string                   // which plans no day was simulated of; "": none
-	unproven  []scenario.Objective     // that ask how rare losses are
-	year      []result.ObjectiveResult // what became of them in a year of the best plan
+	capacity.Planning
+	file *text // nil if the load comes from flags
 }
 
 // plan answers what is asked.
@@ -124,9 +111,10 @@ func (s *session) plan(ctx context.Context, given func(flag string) bool, args [
 	if err := o.check(args); err != nil {
 		return err
 	}
-	p := &planning{written: cmp.Or(o.write, notWritten)}
+	p := &planning{}
+	p.Path, p.Parse = cmp.Or(o.write, capacity.NotWritten), p.parsePlanned
 	var err error
-	if p.catalogue, err = s.chooseFrom(o); err != nil {
+	if p.Catalogue, err = s.chooseFrom(o); err != nil {
 		return err
 	}
 	if err := s.ask(p, given, args, o); err != nil {
@@ -136,12 +124,12 @@ func (s *session) plan(ctx context.Context, given func(flag string) bool, args [
 	if err != nil {
 		return err
 	}
-	p.answer = p.catalogue.Answer(p.question)
-	if err := s.answerAsText(o, planText(p.sentence(), p.parts(), s.width())); err != nil {
+	p.Answer = p.Catalogue.Answer(p.Question)
+	if err := s.answerAsText(o, p.Text(s.width())); err != nil {
 		return err
 	}
-	if len(p.answer.Plans) == 0 {
-		return errors.Join(s.answerAsJSON(o, out.json, p.json()), ended(exitFailed))
+	if len(p.Answer.Plans) == 0 {
+		return errors.Join(s.answerAsJSON(o, out.json, p.JSON()), ended(exitFailed))
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
 	defer cancel()
@@ -158,7 +146,8 @@ func (s *session) plan(ctx context.Context, given func(flag string) bool, args [
 	if err := out.scenario.commit([]byte(p.scenarioAt(o.write))); err != nil {
 		return err
 	}
-	return errors.Join(s.answerAsJSON(o, out.json, p.json()), o.page.write(s, o.quiet, p.html), end)
+	page := func(w io.Writer) error { return p.WriteHTML(w, version) }
+	return errors.Join(s.answerAsJSON(o, out.json, p.JSON()), o.page.write(s, o.quiet, page), end)
 }
 
 // check refuses flags that make no sense where a cluster is planned.
@@ -197,11 +186,11 @@ func (s *session) planOutputs(o *planOptions) (out planOutputs, err error) {
 // ask fills in the question, from a scenario or from flags.
 func (s *session) ask(p *planning, given func(flag string) bool, args []string, o *planOptions) (err error) {
 	if len(args) == 0 {
-		p.must = o.objectives
+		p.Objectives = o.objectives
 		if given("copies") && o.copies < 1 {
 			return usage(fmt.Errorf("--copies %d: there are 1 to 9", o.copies))
 		}
-		p.question, p.load, p.copies, err = o.question()
+		p.Question, p.Load, p.ReplicasReason, err = o.question()
 		return usage(err)
 	}
 	for _, flag := range []string{"swing", "groups", "retention", "local-retention", "copies", "objective", "autoscale"} {
@@ -213,33 +202,22 @@ func (s *session) ask(p *planning, given func(flag string) bool, args []string, 
 	if err != nil {
 		return err
 	}
-	p.file, p.spec, p.unsure = &l.file, l.spec, l.assumed
-	if p.question, err = o.questionOf(p.spec); err != nil {
+	p.file, p.Source, p.Spec, p.LoadAssumption = &l.file, l.file.source, l.spec, l.assumed
+	if p.Question, err = o.questionOf(p.Spec); err != nil {
 		return usage(err)
 	}
-	p.question.Low, p.question.High = l.low, l.high
+	p.Question.Low, p.Question.High = l.low, l.high
 	return nil
-}
-
-// scenario is a day of the load on a planned cluster.
-func (p *planning) scenario(best *plan.Plan) string {
-	d := p.highest()
-	if p.file == nil {
-		l := p.load
-		l.Peak *= unit.ByteRate(p.question.High)
-		return best.Scenario(&d, &l, p.must)
-	}
-	return best.Into(string(p.file.source), p.spec, &d)
 }
 
 // scenarioAt is the best plan as a scenario that stands at path, from where it finds the files of the one that
 // was planned for.
 func (p *planning) scenarioAt(path string) string {
-	text := p.scenario(&p.answer.Plans[0])
+	text := p.Scenario(&p.Answer.Plans[0])
 	if p.file == nil {
 		return text
 	}
-	return plan.Moved(text, p.spec.Files, func(name string) string {
+	return plan.Moved(text, p.Spec.Files, func(name string) string {
 		beside := filepath.Join(filepath.Dir(p.file.name), name)
 		if filepath.IsAbs(name) || relativeTo(p.file.name, beside) == relativeTo(path, beside) {
 			return name
@@ -247,9 +225,6 @@ func (p *planning) scenarioAt(path string) string {
 		return relativeTo(path, beside)
 	})
 }
-
-// highest is the demand that a plan has to carry.
-func (p *planning) highest() plan.Demand { return p.question.Demand.Times(p.question.High) }
 
 // chooseFrom is the catalogue, with the machines that are asked for.
 func (s *session) chooseFrom(o *planOptions) (*plan.Catalogue, error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -43,7 +44,7 @@ func TestAPlanThatFailsGetsMoreBrokers(t *testing.T) {
 		!strings.Contains(got.stdout, "so it is 12 m7g.large") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
 	}
-	var told jsonAnswer
+	var told capacity.AnswerJSON
 	text, err := os.ReadFile(answer)
 	if err != nil {
 		t.Fatal(err)
@@ -118,7 +119,7 @@ func TestAnInterruptLeavesTheArithmetic(t *testing.T) {
 	if got.code != exitInterrupted || !strings.Contains(got.stderr, "interrupted; 1 of the 3 plans are proven") || !strings.Contains(got.stdout, " carry 20 MB/s") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.code, got.stdout, got.stderr)
 	}
-	var told jsonAnswer
+	var told capacity.AnswerJSON
 	if err := json.Unmarshal([]byte(content(t, answer)), &told); err != nil || len(told.Plans) != 3 || told.Plans[0].Proof == nil || told.Plans[1].Proof != nil {
 		t.Errorf("the JSON has %+v (%v)", told.Plans, err)
 	}
@@ -131,7 +132,7 @@ func TestAnInterruptLeavesTheArithmetic(t *testing.T) {
 func TestAnInterruptLeavesOtherPlansOpen(t *testing.T) {
 	days := 0
 	got := execute(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		if days++; days <= 1+enlarged {
+		if days++; days <= 1+capacity.MaxEnlargements {
 			return tooSmall(1000)(ctx, spec, o)
 		}
 		interrupt(t)
@@ -224,7 +225,7 @@ consumers:
 	if got := execute(nil, "plan", file, "--no-proof", "--write", written, "--json", answer); got.code != exitDone {
 		t.Fatalf("exit code %d: %s", got.code, got.stderr)
 	}
-	var told jsonAnswer
+	var told capacity.AnswerJSON
 	if err := json.Unmarshal([]byte(content(t, answer)), &told); err != nil {
 		t.Fatal(err)
 	}
@@ -276,7 +277,7 @@ func TestNinesAreProvenByAYear(t *testing.T) {
 		if said := strings.Join(strings.Fields(got.stdout), " "); got.code != c.code || !strings.Contains(said, c.says) || !strings.Contains(said, "the plan holds") {
 			t.Errorf("%g nines: exit code %d, stdout:\n%s\nstderr: %s", c.nines, got.code, got.stdout, got.stderr)
 		}
-		var told jsonAnswer
+		var told capacity.AnswerJSON
 		if err := json.Unmarshal([]byte(content(t, answer)), &told); err != nil || len(told.Year) != 1 && c.nines > 0 {
 			t.Errorf("%g nines: the JSON has %+v (%v)", c.nines, told.Year, err)
 		}

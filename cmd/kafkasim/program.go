@@ -53,7 +53,6 @@ func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout
 	ctx, again, stop := interruptible(ctx)
 	defer stop()
 
-	p.simulate = withAlerts(p.simulate)
 	s := &session{
 		program: p, stdin: stdin, files: &files{extended: p.getenv("GITHUB_STEP_SUMMARY")},
 		stdout: &checkedWriter{to: stdout}, stderr: &checkedWriter{to: stderr},

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,8 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -61,41 +57,8 @@ func ruleProblems(spec *scenario.Spec) []scenario.Problem {
 	return problems
 }
 
-// checkAlertsSupported returns an error if a scenario has alert rules and its model cannot evaluate them.
-func checkAlertsSupported(spec *scenario.Spec, asked string) error {
-	if plane, err := models.ChoosePlane(spec, asked); len(spec.Alerts) == 0 || err != nil || plane != "years" {
-		return nil //nolint:nilerr // the simulation reports that no model runs the scenario
-	}
-	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; leave them out, "+
-		"or see how often they fire without a cause with `kafkasim alerts --judge`", spec.Name)
-}
-
-// loadRules returns a scenario's rules, or the reason why they cannot be evaluated in its runs.
-func loadRules(spec *scenario.Spec, plane string) (*alerts.Rules, error) {
-	if err := cmp.Or(checkAlertsSupported(spec, plane), scrape.Affordable(spec)); err != nil {
-		return nil, err
-	}
-	rules, problems := alerts.Read(spec.Alerts)
-	switch {
-	case len(problems) > 0:
-		return nil, problems[0]
-	case rules.Alerting() == 0:
-		return nil, fmt.Errorf("scenario %s: its rules only record; name the file with those that alert too", spec.Name)
-	}
-	return rules, nil
-}
-
-// withAlerts evaluates a scenario's rules in each of its runs.
-func withAlerts(simulate models.Simulator) models.Simulator {
-	return func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-		if len(spec.Alerts) == 0 {
-			return simulate(ctx, spec, options)
-		}
-		rules, err := loadRules(spec, options.Plane)
-		if err != nil {
-			return nil, usage(err)
-		}
-		options.Alerts = rules.Evaluate
-		return simulate(ctx, spec, options)
-	}
+// loadAlerts is alerts.Load with the exit code for wrong usage.
+func loadAlerts(spec *scenario.Spec, plane string) (models.AlertEvaluator, error) {
+	evaluate, err := alerts.Load(spec, plane)
+	return evaluate, usage(err)
 }

@@ -12,10 +12,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
@@ -161,27 +163,15 @@ func (s *session) outputs(o *runOptions) (out outputs, err error) {
 // runScenario runs and reports one, and returns what its objectives make of the
 // exit code. An interrupt is an error, after what has been done is reported.
 func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out outputs) (int, error) {
-	p := s.watch(spec, o.quiet)
-	l := &looker{spec: spec, run: o, from: &s.stock}
-	options := s.modelOptions(&o, p)
-	options.Studied = l.studied
-	set, runError := s.simulatePrecisely(ctx, spec, options)
-	p.end()
+	var replayer replay.Replayer
+	options := kafkasim.Options{Plane: o.plane, Workers: o.parallel, Replayer: &replayer}
+	set, runError := s.simulateWith(ctx, spec, options, s.watch(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if runError != nil && !interrupted {
 		return exitBroken, runError
 	}
 	if set == nil || set.Replications == 0 {
 		return exitInterrupted, interruptedBefore(spec)
-	}
-	l.set = set
-	objectives.Judge(set, spec)
-	if !interrupted {
-		err := l.cause(ctx)
-		interrupted = err != nil && ctx.Err() != nil
-		if err != nil && !interrupted {
-			return exitBroken, err
-		}
 	}
 	if err := promptly(ctx, func() error { return s.deliver(set, &o, out) }); err != nil {
 		return exitBroken, err
@@ -190,7 +180,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		return exitInterrupted, &codedError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %s", spec.Name, replications(set.Replications, spec.Replications))}
 	}
 	if o.follow.wanted() {
-		if err := promptly(ctx, func() error { return s.follow(ctx, l, out.trace) }); err != nil {
+		if err := promptly(ctx, func() error { return s.follow(ctx, &replayer, &o, out.trace) }); err != nil {
 			return exitBroken, err
 		}
 	}

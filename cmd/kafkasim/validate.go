@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -162,7 +163,7 @@ func wrapMessages(text string, width int) string {
 func unrunnable(spec *scenario.Spec) []scenario.Problem {
 	_, err := models.ChoosePlane(spec, "auto")
 	if err == nil && len(spec.Alerts) > 0 {
-		_, err = loadRules(spec, "auto")
+		_, err = alerts.Load(spec, "auto")
 	}
 	if err == nil {
 		return nil

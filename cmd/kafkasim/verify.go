@@ -324,7 +324,7 @@ func (v *verification) predict(ctx context.Context, spec *scenario.Spec) ([]*res
 		p = v.lines(spec.Name, v.options.replications)
 	}
 	defer p.end()
-	return models.SimulateOn(ctx, v.simulate, v.machine.draws, spec, v.options.replications, models.Options{
+	return models.SimulateOn(ctx, v.simulate.WithAlerts(loadAlerts), v.machine.draws, spec, v.options.replications, models.Options{
 		Plane: "batch", Workers: v.options.parallel, Version: version, Progress: p.update,
 	})
 }

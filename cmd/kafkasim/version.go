@@ -6,11 +6,11 @@ import (
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
+
+	"github.com/kafkasim/kafkasim"
 )
 
-// version is this program's. It stands in every result: the same scenario, seed
-// and version give the same bytes, so it changes when a result does.
-const version = "0.1.0"
+const version = kafkasim.Version
 
 func (s *session) versionCommand() *cobra.Command {
 	return &cobra.Command{

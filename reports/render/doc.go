@@ -5,7 +5,7 @@
 //
 // What happened comes first, in a few lines: openings (words.go) lists who has something to
 // say, and sections (report.go) what stands below. How the worst came about is told of one run,
-// which `run` and `merge` simulate once more (cmd/kafkasim/cause.go), and is part of the result.
+// which `run` and `merge` simulate once more (reports/replay), and is part of the result.
 //
 // A report is first a document of sections, which is then written as HTML or as Markdown: both
 // say the same. A page is one file without a script. Its figures are SVG whose colours are CSS

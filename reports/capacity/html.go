@@ -1,4 +1,4 @@
-package main
+package capacity
 
 import (
 	"io"
@@ -8,17 +8,18 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// html is the page of a plan: what the terminal shows, and the day of the best plan.
-func (p *planning) html(w io.Writer) error {
-	best := &p.answer.Plans[0]
+// WriteHTML writes a page with the text of the report and charts of the best plan's simulated day.
+// There must be at least one plan.
+func (p *Planning) WriteHTML(w io.Writer, version string) error {
+	best := &p.Answer.Plans[0]
 	page := render.PlanPage{
-		Answer: p.sentence(), Parts: []string{"prices of " + p.catalogue.Priced + ", " + p.catalogue.Region, "kafkasim " + version},
-		Scenario: p.scenario(best),
+		Answer: p.sentence(), Parts: []string{"prices of " + p.Catalogue.Priced + ", " + p.Catalogue.Region, "kafkasim " + version},
+		Scenario: p.Scenario(best),
 	}
 	parts := p.parts()
-	if len(p.proofs) > 0 {
+	if len(p.Proofs) > 0 {
 		b := best.Broker()
-		page.Proven = p.proofs[0].Set
+		page.Proven = p.Proofs[0].Set
 		page.Limits = []plot.Limit{
 			{Name: "in", Title: "Received by a broker", Metrics: []string{"network.in"}, Each: 1, Value: float64(b.Network), Unit: "bytes/s"},
 			{Name: "out", Title: "Sent by a broker", Metrics: []string{"network.out"}, Each: 1, Value: float64(b.Network), Unit: "bytes/s"},
@@ -29,10 +30,10 @@ func (p *planning) html(w io.Writer) error {
 			},
 		}
 	}
-	if len(p.proofs) > 0 || p.open != "" {
+	if len(p.Proofs) > 0 || p.NotSimulated != "" {
 		parts = append(parts[:1:1], append([]planPart{p.proof()}, parts[1:]...)...)
 	}
-	if len(p.unproven) > 0 {
+	if len(p.YearObjectives) > 0 {
 		parts = append(parts[:1:1], append([]planPart{p.yearPart()}, parts[1:]...)...)
 	}
 	page.Sections = pageSections(parts)

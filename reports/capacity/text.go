@@ -1,4 +1,4 @@
-package main
+package capacity
 
 import (
 	"bytes"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -20,13 +21,13 @@ type planPart struct {
 }
 
 // parts are the answer below its sentence.
-func (p *planning) parts() []planPart {
-	all := doubtParts(p.spec, p.unsure)
-	if len(p.answer.Plans) > 0 {
-		all = append(all, p.plans(), loadPart(p.answer.Plans[0].Uses), p.ranges(), p.scaler(), p.cheaper(), p.growth())
+func (p *Planning) parts() []planPart {
+	all := doubtParts(p.Spec, p.LoadAssumption)
+	if len(p.Answer.Plans) > 0 {
+		all = append(all, p.plans(), loadPart(p.Answer.Plans[0].Uses), p.ranges(), p.scaler(), p.cheaper(), p.growth())
 	}
 	all = append(all, p.others())
-	if len(p.answer.Plans) > 0 && p.answer.Plans[0].Machine.MSK != nil {
+	if len(p.Answer.Plans) > 0 && p.Answer.Plans[0].Machine.MSK != nil {
 		all = append(all, p.guides())
 	}
 	return append(all, p.assumed())
@@ -61,7 +62,7 @@ func compressionPart(spec *scenario.Spec) planPart {
 func planText(sentence string, parts []planPart, width int) []byte {
 	var out bytes.Buffer
 	if sentence != "" {
-		hang(&out, "", sentence, width)
+		render.Hang(&out, "", sentence, width)
 	}
 	for _, part := range parts {
 		if len(part.rows) > 1 {
@@ -76,16 +77,16 @@ func planText(sentence string, parts []planPart, width int) []byte {
 			out.WriteString("\n" + strings.ToUpper(part.title) + "\n")
 		}
 		for _, line := range part.lines {
-			hang(&out, "  - ", line, width)
+			render.Hang(&out, "  - ", line, width)
 		}
 	}
 	return out.Bytes()
 }
 
 // sentence is the answer in one.
-func (p *planning) sentence() string {
-	a, d := &p.answer, &p.question.Demand
-	carried := result.Quantity(float64(d.In)*p.question.High, "bytes/s")
+func (p *Planning) sentence() string {
+	a, d := &p.Answer, &p.Question.Demand
+	carried := result.Quantity(float64(d.In)*p.Question.High, "bytes/s")
 	if len(a.Plans) == 0 {
 		return fmt.Sprintf("No cluster of these machines carries %s%s.", carried, strings.TrimSuffix(lostWords(d.Survives), ","))
 	}
@@ -134,12 +135,12 @@ func decides(u *plan.Use) string {
 	return bindingWords(u) + " decides"
 }
 
-func (p *planning) money(price float64) string {
+func (p *Planning) money(price float64) string {
 	amount := result.Number(math.Round(price))
-	if p.catalogue.Currency == "USD" {
+	if p.Catalogue.Currency == "USD" {
 		return "$" + amount
 	}
-	return amount + " " + p.catalogue.Currency
+	return amount + " " + p.Catalogue.Currency
 }
 
 // writeRows writes rows of cells: the first column, and those without a head, to the left, the
@@ -169,10 +170,10 @@ func writeRows(out *bytes.Buffer, rows [][]string) {
 }
 
 // plans are the best ones side by side.
-func (p *planning) plans() planPart {
+func (p *Planning) plans() planPart {
 	names := []string{"", "brokers", "disk of each", "partitions", "  replicas a broker", "consumers a group", "a month"}
 	var bills []string
-	for _, l := range p.answer.Plans[0].Cost.Lines {
+	for _, l := range p.Answer.Plans[0].Cost.Lines {
 		bills = append(bills, l.What)
 	}
 	for _, what := range bills {
@@ -184,8 +185,8 @@ func (p *planning) plans() planPart {
 		rows[i] = []string{name}
 	}
 	high := p.highest()
-	for i := range p.answer.Plans {
-		x := &p.answer.Plans[i]
+	for i := range p.Answer.Plans {
+		x := &p.Answer.Plans[i]
 		cells := []string{x.Machine.Name, fmt.Sprint(x.Brokers), x.Disk.String(), fmt.Sprint(x.Partitions), copiesOf(x.Uses), fmt.Sprint(x.Members), p.money(x.Cost.Total())}
 		for _, what := range bills {
 			cells = append(cells, p.money(x.Cost.Of(what)))
@@ -196,8 +197,8 @@ func (p *planning) plans() planPart {
 		}
 	}
 	part := planPart{title: "plans", rows: rows}
-	for i := range p.answer.Plans[1:] {
-		part.say("%s", p.trade(&p.answer.Plans[0], &p.answer.Plans[i+1]))
+	for i := range p.Answer.Plans[1:] {
+		part.say("%s", p.trade(&p.Answer.Plans[0], &p.Answer.Plans[i+1]))
 	}
 	return part
 }
@@ -209,7 +210,7 @@ func copiesOf(uses []plan.Use) string {
 }
 
 // trade says what another plan gives up, and for what.
-func (p *planning) trade(best, other *plan.Plan) string {
+func (p *Planning) trade(best, other *plan.Plan) string {
 	high := p.highest()
 	price := fmt.Sprintf("%s more a month", p.money(other.Cost.Total()-best.Cost.Total()))
 	if less := best.Cost.Total() - other.Cost.Total(); less > 0 {
@@ -259,13 +260,13 @@ func wholePercent(share float64) string {
 	return fmt.Sprintf("%.0f %%", 100*share)
 }
 
-func (p *planning) ranges() planPart {
+func (p *Planning) ranges() planPart {
 	rows := [][]string{{"", "", "a month", "holds up to"}}
-	for _, h := range p.answer.Range {
-		rows = append(rows, []string{"  " + result.Quantity(float64(p.question.Demand.In)*h.Times, "bytes/s"), clusterWords(&h.Plan), p.money(h.Plan.Cost.Total()), result.Quantity(float64(p.question.Demand.In)*h.UpTo, "bytes/s")})
+	for _, h := range p.Answer.Range {
+		rows = append(rows, []string{"  " + result.Quantity(float64(p.Question.Demand.In)*h.Times, "bytes/s"), clusterWords(&h.Plan), p.money(h.Plan.Cost.Total()), result.Quantity(float64(p.Question.Demand.In)*h.UpTo, "bytes/s")})
 	}
 	part := planPart{title: "what the range costs", rows: rows}
-	if p.question.Guessed() {
+	if p.Question.Guessed() {
 		part.title = "at another load"
 	}
 	part.say(`the capacity to quote is "holds up to", which keeps the planned headroom and recovery times; ` +
@@ -273,8 +274,8 @@ func (p *planning) ranges() planPart {
 	return part
 }
 
-func (p *planning) cheaper() planPart {
-	part, cost := planPart{title: "cheaper"}, &p.answer.Plans[0].Cost
+func (p *Planning) cheaper() planPart {
+	part, cost := planPart{title: "cheaper"}, &p.Answer.Plans[0].Cost
 	if cost.Nearest > 0 {
 		part.say("with groups that read from the nearest replica (client.rack): %s less", p.money(cost.Nearest))
 	}
@@ -282,17 +283,17 @@ func (p *planning) cheaper() planPart {
 	if saved := cost.Of(plan.CostConsumers) * (1 - d.Mean); saved >= 1 && !d.Autoscaled {
 		part.say("with as many consumers as the hour needs, by an autoscaler: %s less", p.money(saved))
 	}
-	for _, c := range p.answer.Cheaper {
+	for _, c := range p.Answer.Cheaper {
 		part.say("%s: %s, %s", c.Change, clusterWords(&c.Plan), p.money(c.Plan.Cost.Total()))
 	}
 	return part
 }
 
 // scaler is what the groups' autoscaler is to be told.
-func (p *planning) scaler() planPart {
+func (p *Planning) scaler() planPart {
 	part, d := planPart{title: "autoscaler"}, p.highest()
 	if d.Autoscaled {
-		x := p.answer.Plans[0].Scaler(&d)
+		x := p.Answer.Plans[0].Scaler(&d)
 		part.say("KEDA, by lag: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, ensureEvenDistributionOfPartitions true", x.LagThreshold, x.Fewest, x.Most)
 		part.say("it sees what is processed and not committed yet, which automatic commits leave for 5 s: a lower threshold keeps all %d members busy with nothing", x.Most)
 	}
@@ -303,18 +304,18 @@ func (part *planPart) say(format string, args ...any) {
 	part.lines = append(part.lines, fmt.Sprintf(format, args...))
 }
 
-func (p *planning) growth() planPart {
-	a, part := &p.answer, planPart{title: "growing"}
-	part.say("%s runs out at %.2f times the load: %s", bindingWords(&a.Breaking), a.Factor, lastsWords(a.Factor, p.question.Growth))
+func (p *Planning) growth() planPart {
+	a, part := &p.Answer, planPart{title: "growing"}
+	part.say("%s runs out at %.2f times the load: %s", bindingWords(&a.Breaking), a.Factor, lastsWords(a.Factor, p.Question.Growth))
 	if a.Volumes > 0 && a.Volumes < a.Factor {
 		part.say("the volumes are full at %.2f times the load, but can be enlarged while in use", a.Volumes)
 	}
 	if a.Growing.Time != scenario.Forever {
 		part.say("a broker more in each zone has its data %s", moveWords(a.Growing))
 	}
-	part.sayReplacing(a.Replacing, &p.question.Demand)
+	part.sayReplacing(a.Replacing, &p.Question.Demand)
 	if a.InSync > 0 && a.InSync != scenario.Forever {
-		part.say("after an hour with %s the replicas are in sync again in %s", p.question.Demand.Survives, result.Quantity(a.InSync.Seconds(), "s"))
+		part.say("after an hour with %s the replicas are in sync again in %s", p.Question.Demand.Survives, result.Quantity(a.InSync.Seconds(), "s"))
 	}
 	return part
 }
@@ -331,8 +332,8 @@ func (part *planPart) sayReplacing(m plan.Move, d *plan.Demand) {
 }
 
 // others say why not, machine by machine; of those that only cost more it is enough how many they are.
-func (p *planning) others() planPart {
-	a, part, dearer := &p.answer, planPart{title: "why not", rows: [][]string{{"", "brokers", "price", ""}}}, []float64(nil)
+func (p *Planning) others() planPart {
+	a, part, dearer := &p.Answer, planPart{title: "why not", rows: [][]string{{"", "brokers", "price", ""}}}, []float64(nil)
 	for i := range a.Others {
 		x, short := &a.Others[i].Plan, &a.Others[i].Short
 		more := 100 * (x.Cost.Total()/a.Plans[0].Cost.Total() - 1)
@@ -352,8 +353,8 @@ func (p *planning) others() planPart {
 }
 
 // guides are what AWS says of the same machines, and why it says another number.
-func (p *planning) guides() planPart {
-	a, part := &p.answer, planPart{title: "what AWS says of the same machines"}
+func (p *Planning) guides() planPart {
+	a, part := &p.Answer, planPart{title: "what AWS says of the same machines"}
 	part.say("its guide (2022): %d brokers, which carry the peak while everything is there, with nothing to spare and without a look at the size of disks", a.Guide)
 	if a.Script > 0 {
 		part.say("its sizing script for MSK (2026): %d, at half of what carries the peak while a zone is lost, partitions are moved and a group lags, all at once", a.Script)
@@ -365,18 +366,18 @@ func (p *planning) guides() planPart {
 }
 
 // assumed is what nobody has said, and where prices come from.
-func (p *planning) assumed() planPart {
-	d, c, part := &p.question.Demand, p.catalogue, planPart{title: "assumed"}
-	if p.spec != nil {
-		part = compressionPart(p.spec)
+func (p *Planning) assumed() planPart {
+	d, c, part := &p.Question.Demand, p.Catalogue, planPart{title: "assumed"}
+	if p.Spec != nil {
+		part = compressionPart(p.Spec)
 	}
-	if p.copies != "" {
-		part.say("%s (--copies)", p.copies)
+	if p.ReplicasReason != "" {
+		part.say("%s (--copies)", p.ReplicasReason)
 	}
-	if d.Mean == 1 && p.file == nil {
+	if d.Mean == 1 && p.Spec == nil {
 		part.say("the load is as high all day (--swing)")
 	}
-	if p.question.Guessed() && p.file == nil {
+	if p.Question.Guessed() && p.Spec == nil {
 		part.say("the load may turn out half or twice as high, which is a guess; --in 150..250MB/s plans for a range that you know")
 	}
 	if d.Groups > 0 {
@@ -386,7 +387,7 @@ func (p *planning) assumed() planPart {
 	if d.Survives != plan.Whole && d.Refill > 0 {
 		part.say("a disk that is lost for good has its data back within %s (--refill)", result.Quantity(d.Refill.Seconds(), "s"))
 	}
-	if len(p.answer.Plans) > 0 {
+	if len(p.Answer.Plans) > 0 {
 		part.say("%s", p.doubt())
 	}
 	part.say("prices of %s in %s, on demand, for 30 days; prices age: --catalogue FILE has yours", c.Priced, c.Region)
@@ -395,8 +396,8 @@ func (p *planning) assumed() planPart {
 
 // doubt says what the least known figure, the processor time for what is moved, does to the
 // best plan where it is as high as it has been seen.
-func (p *planning) doubt() string {
-	high, best := p.highest(), &p.answer.Plans[0]
+func (p *Planning) doubt() string {
+	high, best := p.highest(), &p.Answer.Plans[0]
 	b := best.Broker()
 	usual := b.CPUPerMB
 	b.CPUPerMB = plan.HighestCPU(usual)

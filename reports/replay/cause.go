@@ -1,4 +1,4 @@
-package main
+package replay
 
 import (
 	"context"
@@ -13,24 +13,25 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// cause keeps in a judged result how what is most pressing came about, and what helps.
-func (l *looker) cause(ctx context.Context) error {
-	switch set := l.set; {
+// FindCause stores the root cause of the worst outcome, and its fixes, in Set.Cause. It does nothing
+// for a measured or partial result.
+func (r *Replayer) FindCause(ctx context.Context) error {
+	switch set := r.Set; {
 	case set.Origin != result.Simulated || set.Partial:
 		return nil
 	case set.Plane == "years":
-		return l.causeOfYears(ctx, [][]string{explain.Losses(), {explain.Stall}, explain.Duplicates()})
+		return r.causeOfYears(ctx, [][]string{explain.Losses(), {explain.Stall}, explain.Duplicates()})
 	default:
-		return l.lab().Explain(ctx, l.spec, set)
+		return r.lab().Explain(ctx, r.Spec, set)
 	}
 }
 
 // lab runs replications of the scenario again.
-func (l *looker) lab() *advice.Lab {
-	options := models.Options{Plane: l.run.plane, Workers: 1, Stock: l.from}
+func (r *Replayer) lab() *advice.Lab {
+	options := models.Options{Plane: r.Plane, Workers: 1, Stock: r.Cache}
 	return &advice.Lab{
 		Look: func(ctx context.Context, n int) (*eventlog.Story, error) {
-			told, err := l.look(ctx, n)
+			told, err := r.look(ctx, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // there is nothing to look into, and nothing wrong
 			}
@@ -52,26 +53,26 @@ func (l *looker) lab() *advice.Lab {
 
 // causeOfYears is told of an incident of the kind that costs most. There is no way out of it: what prevents one incident
 // may cost more in others, and nobody has tried.
-func (l *looker) causeOfYears(ctx context.Context, groups [][]string) error {
-	if l.study == nil {
+func (r *Replayer) causeOfYears(ctx context.Context, groups [][]string) error {
+	if r.study == nil {
 		return nil
 	}
 	for _, group := range groups {
-		metric := explain.Dearest(l.set, group)
+		metric := explain.Dearest(r.Set, group)
 		if metric == "" {
 			continue
 		}
-		told, kind, err := l.study.Follow(ctx, metric)
+		told, kind, err := r.study.Follow(ctx, metric)
 		if err != nil {
 			return err
 		}
 		if told == nil {
 			continue
 		}
-		if l.set.Cause = explain.Cause(told, metric); l.set.Cause != nil {
-			l.set.Cause.Cures = nil
-			l.set.Cause.Run = 1 // as good as any: all are drawn from the same incidents
-			l.set.Cause.Where = fmt.Sprintf("The worst for %s is “%s”, %s a run. One such incident, simulated by itself", metric, kind.Words, result.Number(kind.Often))
+		if r.Set.Cause = explain.Cause(told, metric); r.Set.Cause != nil {
+			r.Set.Cause.Cures = nil
+			r.Set.Cause.Run = 1 // as good as any: all are drawn from the same incidents
+			r.Set.Cause.Where = fmt.Sprintf("The worst for %s is “%s”, %s a run. One such incident, simulated by itself", metric, kind.Words, result.Number(kind.Often))
 			return nil
 		}
 	}

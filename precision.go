@@ -1,4 +1,4 @@
-package main
+package kafkasim
 
 import (
 	"context"
@@ -9,17 +9,17 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// simulatePrecisely runs a scenario and, where it asks for that, adds replications in doublings
-// until a metric is known well enough or time is up: then the result is partial.
-func (s *session) simulatePrecisely(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+// simulateToPrecision simulates spec. If spec has precision:, it doubles the number of runs until
+// the metric is precise enough. If max_time is over first, the result is partial.
+func simulateToPrecision(ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 	asked := spec.Precision
 	if asked == nil {
-		return s.simulate(ctx, spec, options)
+		return simulate(ctx, spec, options)
 	}
 	limited, cancel := context.WithTimeout(ctx, asked.MaxTime)
 	defer cancel()
 	if plane, err := models.ChoosePlane(spec, options.Plane); err == nil && plane == "years" {
-		return s.yearsPrecisely(ctx, limited, spec, options)
+		return simulateYearsToPrecision(ctx, limited, simulate, spec, options)
 	}
 	var last *result.Set // of a whole doubling
 	options.More = func(done *result.Set) int {
@@ -29,7 +29,7 @@ func (s *session) simulatePrecisely(ctx context.Context, spec *scenario.Spec, op
 		}
 		return 2 * done.Replications
 	}
-	set, err := s.simulate(limited, spec, options)
+	set, err := simulate(limited, spec, options)
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return set, err
 	}
@@ -43,9 +43,9 @@ func (s *session) simulatePrecisely(ctx context.Context, spec *scenario.Spec, op
 	return set, nil
 }
 
-// yearsPrecisely lets the first sum over incidents end, as there is nothing to tell before, and makes it
-// more precise while there is time.
-func (s *session) yearsPrecisely(ctx, limited context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+// simulateYearsToPrecision always finishes the first pass of the yearly model, because there is no
+// result before it. It starts further passes only until limited ends.
+func simulateYearsToPrecision(ctx, limited context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 	var last *result.Set
 	late := false
 	options.More = func(done *result.Set) int {
@@ -55,7 +55,7 @@ func (s *session) yearsPrecisely(ctx, limited context.Context, spec *scenario.Sp
 		}
 		return 2 * done.Replications
 	}
-	set, err := s.simulate(ctx, spec, options)
+	set, err := simulate(ctx, spec, options)
 	if set == nil {
 		set = last // an interrupt ends the next one
 	}

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"context"
+	"sync"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// simulateWith calls kafkasim.Run with the session's simulator, incident cache and alert rules. It
+// shows p until the simulation ends, which is before the search for the root cause. If adjust is not
+// nil, it may change the options that the simulator receives.
+func (s *session) simulateWith(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progress, adjust func(*models.Options)) (*result.Set, error) {
+	end := sync.OnceFunc(p.end)
+	o.Progress, o.Alerts, o.Cache = p.update, loadAlerts, &s.stock
+	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+		options.Prices = p.prices
+		if adjust != nil {
+			adjust(&options)
+		}
+		set, err := s.simulate(ctx, spec, options)
+		end()
+		return set, err
+	}
+	set, err := kafkasim.Run(ctx, spec, o)
+	end() // the simulator is not called if the alert rules are invalid
+	return set, err
+}
+
+// evaluate is simulateWith for commands that need only the verdicts, and choose the number of runs
+// themselves. It ignores precision: and does not search for the root cause.
+func (s *session) evaluate(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progress, adjust func(*models.Options)) (*result.Set, error) {
+	fixed := *spec
+	fixed.Precision, o.SkipCause = nil, true
+	return s.simulateWith(ctx, &fixed, o, p, adjust)
+}

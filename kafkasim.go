@@ -1,0 +1,102 @@
+// Package kafkasim runs scenarios from a Go program or test. [Load] reads a scenario, and [Run]
+// simulates it and returns the same result as `kafkasim run --json`.
+//
+// The package links neither Prometheus nor net/http, and builds for GOOS=js GOARCH=wasm.
+package kafkasim
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/replay"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Version is stored in every result. The same scenario, seed and version give the same bytes, so
+// the version changes whenever a result does.
+const Version = "0.1.0"
+
+// Options configure [Run]. The zero value has the defaults of `kafkasim run`.
+type Options struct {
+	// Plane selects the model, like --plane: "auto" (the default), "batch", "flow" or "years".
+	Plane string
+	// Workers is the number of runs that are simulated at a time. The default is GOMAXPROCS.
+	// It does not affect the result.
+	Workers int
+	// Progress, if set, is called after each run, from one goroutine at a time.
+	Progress func(done, total int)
+	// Alerts loads the Prometheus rules of a scenario that has alerts:. Set it to Load of package
+	// reports/alerts. If it is nil, Run rejects such a scenario.
+	Alerts models.AlertLoader
+	// SkipCause leaves out the search for the root cause and its fixes, which needs further runs.
+	SkipCause bool
+
+	// The remaining fields serve the kafkasim command, and may change in any release.
+
+	// Cache, if set, shares sampled incidents between calls of Run.
+	Cache *models.Stock
+	// Simulator, if set, is called once instead of models.Simulate.
+	Simulator models.Simulator
+	// Replayer, if set, is initialized by Run so that the caller can replay single runs afterwards.
+	Replayer *replay.Replayer
+}
+
+// Run simulates spec, evaluates its objectives, and finds the root cause of the worst outcome and
+// the changes that fix it. If spec has precision:, Run adds runs until that precision is reached or
+// max_time is over. A failed objective is not an error: its verdict is in the result.
+//
+// If ctx ends or a run fails, Run returns the error along with the result of the runs that had
+// finished. That result may be nil, and has no root cause.
+func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error) {
+	if spec == nil {
+		return nil, errors.New("the scenario is nil; read one with Load")
+	}
+	o = o.withDefaults()
+	*o.Replayer = replay.Replayer{Spec: spec, Plane: o.Plane, Cache: o.Cache}
+	set, err := simulateToPrecision(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
+		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,
+		Stock: o.Cache, Studied: o.Replayer.KeepStudy,
+	})
+	if set == nil || set.Replications == 0 {
+		return set, err
+	}
+	o.Replayer.Set = set
+	objectives.Judge(set, spec)
+	if err != nil || o.SkipCause {
+		return set, err
+	}
+	if err = o.Replayer.FindCause(ctx); err != nil {
+		return set, cmp.Or(ctx.Err(), err)
+	}
+	return set, nil
+}
+
+func (o Options) withDefaults() Options {
+	o.Plane = cmp.Or(o.Plane, "auto")
+	if o.Workers < 1 {
+		o.Workers = runtime.GOMAXPROCS(0)
+	}
+	if o.Alerts == nil {
+		o.Alerts = rejectAlerts
+	}
+	if o.Cache == nil {
+		o.Cache = &models.Stock{}
+	}
+	if o.Simulator == nil {
+		o.Simulator = models.Simulate
+	}
+	if o.Replayer == nil {
+		o.Replayer = &replay.Replayer{}
+	}
+	return o
+}
+
+func rejectAlerts(spec *scenario.Spec, _ string) (models.AlertEvaluator, error) {
+	return nil, fmt.Errorf("scenario %s has alert rules; set Options.Alerts to Load of package reports/alerts to evaluate them", spec.Name)
+}

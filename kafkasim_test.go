@@ -1,0 +1,85 @@
+package kafkasim_test
+
+import (
+	"context"
+	"errors"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const ordersFile = "testdata/orders.yaml"
+
+func load(t *testing.T, name string, set ...string) *scenario.Spec {
+	t.Helper()
+	spec, err := kafkasim.Load(name, set...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return spec
+}
+
+func TestRunRejectsWhatItCannotSimulate(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		spec    *scenario.Spec
+		options kafkasim.Options
+		want    string
+	}{
+		{nil, kafkasim.Options{}, "the scenario is nil"},
+		{load(t, ordersFile), kafkasim.Options{Plane: "days"}, "auto, batch, flow and years"},
+		{load(t, "testdata/alerts.yaml"), kafkasim.Options{}, "set Options.Alerts"},
+	} {
+		set, err := kafkasim.Run(t.Context(), c.spec, c.options)
+		if set != nil || err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got error %v, want one with %q and no result", err, c.want)
+		}
+	}
+}
+
+func TestRunAddsRunsUntilThePrecisionIsReached(t *testing.T) {
+	t.Parallel()
+	spec := load(t, ordersFile, "replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}")
+	set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{SkipCause: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := set.RelativeError("produce.stall"); set.Replications <= 2 || set.Partial || got > 0.01 {
+		t.Errorf("%d runs, partial %v, relative error %g", set.Replications, set.Partial, got)
+	}
+	if set.Cause != nil {
+		t.Error("the result has a root cause despite SkipCause")
+	}
+}
+
+func TestCanceledRunReturnsTheFinishedRuns(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	options := kafkasim.Options{Workers: 1, Progress: func(int, int) { cancel() }}
+	set, err := kafkasim.Run(ctx, load(t, ordersFile, "replications=1000"), options)
+	if !errors.Is(err, context.Canceled) || set == nil {
+		t.Fatalf("got error %v, want context.Canceled and a result", err)
+	}
+	if !set.Partial || set.Replications == 0 || len(set.Objectives) != 1 || set.Cause != nil {
+		t.Errorf("partial %v, %d runs, verdicts %v, cause %v", set.Partial, set.Replications, set.Objectives, set.Cause)
+	}
+}
+
+func TestPackageLinksNeitherPrometheusNorTheNetwork(t *testing.T) {
+	t.Parallel()
+	list := exec.CommandContext(t.Context(), "go", "list", "-deps", ".")
+	list.Env = append(list.Environ(), "GOOS=js", "GOARCH=wasm")
+	out, err := list.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	for name := range strings.FieldsSeq(string(out)) {
+		if name == "net" || name == "net/http" || strings.Contains(name, "prometheus") {
+			t.Errorf("the package depends on %s", name)
+		}
+	}
+}

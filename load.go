@@ -1,0 +1,85 @@
+package kafkasim
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// maxFileSize limits a scenario and each file that it names, in bytes. The command has the same limit.
+const maxFileSize = 16 << 20
+
+// Load reads a scenario from the file name or, if there is no such file, the built-in scenario of
+// that name. Files that the scenario names are read relative to its directory. Each element of set
+// is an override in the form PATH=VALUE, like --set.
+//
+// If the scenario is invalid, the error joins one [scenario.Problem] for each mistake. Alert rules
+// are checked by [Run].
+func Load(name string, set ...string) (*scenario.Spec, error) {
+	overrides := make([]scenario.Override, len(set))
+	for i, assignment := range set {
+		var err error
+		if overrides[i], err = parse.ParseOverride(assignment); err != nil {
+			return nil, fmt.Errorf("override %s: %w", assignment, err)
+		}
+	}
+	source, err := readScenario(name)
+	if err != nil {
+		return nil, err
+	}
+	spec, problems := parse.Scenario(name, source, parse.Options{Overrides: overrides, ReadFile: func(file string) ([]byte, error) {
+		if !filepath.IsAbs(file) {
+			file = filepath.Join(filepath.Dir(name), file)
+		}
+		return readFile(file)
+	}})
+	if len(problems) == 0 {
+		problems = spec.Unrunnable()
+	}
+	if len(problems) == 0 {
+		return spec, nil
+	}
+	errs := make([]error, len(problems))
+	for i := range problems {
+		errs[i] = problems[i]
+	}
+	return nil, errors.Join(errs...)
+}
+
+// readScenario returns the text of a scenario file or of a built-in scenario.
+func readScenario(name string) ([]byte, error) {
+	source, err := readFile(name)
+	if err == nil {
+		return source, nil
+	}
+	// A browser has no file system, and reports ErrUnsupported.
+	isMissing := errors.Is(err, fs.ErrNotExist) || errors.Is(err, errors.ErrUnsupported)
+	if info, _ := os.Stat(name); isMissing || info != nil && info.IsDir() {
+		if builtIn, found := scenarios.ByName(name); found {
+			return builtIn.Source, nil
+		}
+	}
+	if near := scenarios.Nearest(name); isMissing && near != "" {
+		return nil, fmt.Errorf("cannot read the scenario: %w; did you mean the built-in scenario %s?", err, near)
+	}
+	return nil, fmt.Errorf("cannot read the scenario: %w", err)
+}
+
+func readFile(name string) ([]byte, error) {
+	file, err := os.Open(name) //nolint:forbidigo // a library has no session, and writes no files
+	if err != nil {
+		return nil, err
+	}
+	text, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
+	if len(text) > maxFileSize {
+		err = fmt.Errorf("%s is larger than %d MiB", name, maxFileSize>>20)
+	}
+	return text, errors.Join(err, file.Close())
+}

@@ -1,0 +1,91 @@
+package kafkasim_test
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+func writeFile(t *testing.T, name, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestLoadReadsNamedFilesRelativeToTheScenario(t *testing.T) {
+	t.Parallel()
+	spec := load(t, "testdata/alerts.yaml")
+	if len(spec.Files) != 1 || !strings.Contains(spec.Files[0].Text, "UnderReplicated") {
+		t.Errorf("got files %v, want testdata/rules.yaml", spec.Files)
+	}
+}
+
+func TestLoadAppliesOverridesToABuiltInScenario(t *testing.T) {
+	t.Parallel()
+	spec := load(t, "leader-crash-acks-1", "seed=7", "replications=3", "seed=42")
+	if spec.Name != "leader-crash-acks-1" || spec.Seed != 42 || spec.Replications != 3 {
+		t.Errorf("scenario %s, seed %d, %d runs", spec.Name, spec.Seed, spec.Replications)
+	}
+}
+
+func TestLoadPrefersAFileToABuiltInScenario(t *testing.T) {
+	source, err := os.ReadFile(ordersFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(filepath.Dir(writeFile(t, "frozen-leader", string(source))))
+	if err := os.Mkdir("leader-crash-acks-1", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if got := load(t, "frozen-leader").Name; got != "orders" {
+		t.Errorf("got scenario %s, want the one in the file", got)
+	}
+	load(t, "leader-crash-acks-1") // a directory does not hide a built-in scenario
+}
+
+func TestLoadErrors(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name string
+		set  []string
+		want string
+	}{
+		{"leader-crash-acks-2", nil, "did you mean the built-in scenario leader-crash-acks-1?"},
+		{"testdata", nil, "cannot read the scenario"},
+		{writeFile(t, "large.yaml", strings.Repeat("#", 16<<20+1)), nil, "larger than 16 MiB"},
+		{ordersFile, []string{"seed"}, "override seed: "},
+		{ordersFile, []string{"cluster.brokres=3"}, "brokres"},
+		{ordersFile, []string{"alerts=[missing.yaml]"}, "missing.yaml"},
+	} {
+		spec, err := kafkasim.Load(c.name, c.set...)
+		if spec != nil || err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("Load(%s, %v): got error %v, want one with %q and no scenario", c.name, c.set, err, c.want)
+		}
+	}
+	if _, err := kafkasim.Load("testdata/missing.yaml"); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("got error %v, want fs.ErrNotExist", err)
+	}
+}
+
+func TestLoadReportsEveryProblemWithItsLine(t *testing.T) {
+	t.Parallel()
+	path := writeFile(t, "broken.yaml", "scenario: broken\nduration: soon\ncluster: {brokers: many}\n")
+	_, err := kafkasim.Load(path)
+	if _, is := errors.AsType[scenario.Problem](err); !is {
+		t.Fatalf("got error %v, want a scenario.Problem", err)
+	}
+	for _, want := range []string{path + ":2:", path + ":3:"} {
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("no problem at %s in:\n%v", want, err)
+		}
+	}
+}
