@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	stored "github.com/kafkasim/kafkasim/scenarios/scenario/internal/scenarios"
 )
 
 // A Spec is one scenario, complete and valid.
@@ -63,7 +64,7 @@ type Precision struct {
 // A File is what a scenario read beside its own text, under the name that it gives the file.
 // Of Kafka's settings and of manifests it is what counts alone, so that it holds no password
 // and differs only where the meaning may.
-type File struct{ Name, Text string }
+type File = stored.File
 
 // formerBuffer is kgo's MaxBufferedRecords before v1.22.
 const formerBuffer = 10000
