@@ -1,4 +1,4 @@
-# Everything a developer types. Needs Go and git; modules come from the Go
+# The commands for developing kafkasim. They need Go and git. Modules are downloaded from the Go
 # module proxy on first use.
 
 # How long each fuzz target runs in `make fuzz`.
@@ -8,24 +8,23 @@ BENCH ?= .
 # Which Kafka `make kafka-image` builds an image of: 4.0.2, 4.1.2, 4.2.1, 4.3.1.
 KAFKA_VERSION ?= 4.3.1
 
-# With up to four times the memory the linter takes a sixth less of the processors.
+# GOGC=400 saves the linter a sixth of its CPU time, and uses up to four times the memory.
 LINT := GOGC=400 go tool -modfile=.tools/lint/go.mod golangci-lint
 
-# Real Kafka's heartbeats come before simulations: a broker that gets no processor for three
-# seconds is dead to its controller. Tests of the harness wait for clients and leave the
-# processors idle, so that one more runs at a time than there are processors. Four times the memory
-# saves tests and linker an eighth of the processors; the linters vet the code.
+# Tests run with nice, because a real broker that gets no CPU for three seconds is fenced. One more
+# package runs than there are cores, because the harness's tests mostly wait for clients. GOGC=400
+# saves the tests and the linker an eighth of their CPU time. The linters run go vet.
 CORES := $(shell getconf _NPROCESSORS_ONLN)
 TEST := GOGC=400 nice go test -vet=off -p $$(($(CORES) + 1))
-# Packages side by side keep the processors busy; with a thread for each processor too they get in
-# each other's way. The scripts of cmd/kafkasim run on all of them nonetheless.
+# Packages that run in parallel already use all cores, and a thread per core in each would only add
+# contention. The scripts of cmd/kafkasim still use all cores.
 SIDE_BY_SIDE := GOMAXPROCS=$$((($(CORES) + 1) / 2)) $(TEST)
 
 # What `make dist` builds for, and where its archives go.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 DIST ?= dist
 
-# No rule of make's own is tried on each source file.
+# Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
 .PHONY: help run build dist check test real long lint fmt bench fuzz golden kafka-image verify accuracy
@@ -45,8 +44,8 @@ endif
 build: ## build bin/kafkasim
 	@go build -o bin/kafkasim ./cmd/kafkasim
 
-# Go needs a second to find that nothing has changed, and make none. A folder counts too: it is
-# newer when a file has gone.
+# make detects faster than go build that nothing has changed. Folders are prerequisites too, so that
+# deleting a file triggers a build.
 bin/kafkasim: go.mod go.sum $(shell find *.go cmd harness internal models reports scenarios sim -name testdata -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@go build -o $@ ./cmd/kafkasim && touch $@
 
@@ -61,11 +60,11 @@ dist: ## build archives for Linux, macOS and Windows with their checksums, in di
 	done
 	@cd '$(DIST)' && { sha256sum *.tar.gz 2>/dev/null || shasum -a 256 *.tar.gz; } > SHA256SUMS && cat SHA256SUMS
 
-# What go test would vet the linter vets. The harness waits for real clients, and is dear to link.
+# The harness is left out because its tests wait for real clients and are slow to link.
 check: lint ## lint, and the tests that are quick: no harness, no long searches
 	$(SIDE_BY_SIDE) -short ./cmd/... ./models/... ./scenarios/... ./reports/... ./alerts/... ./internal/... ./sim/...
 
-# What takes longest begins first.
+# The slowest packages are listed first, so that they start first.
 test: ## run all tests but those of make real
 	$(SIDE_BY_SIDE) -timeout 40m -skip '^TestReal' ./models ./cmd/kafkasim ./models/batch ./...
 
@@ -101,8 +100,8 @@ kafka-image: ## build the image that real Kafka runs from (KAFKA_VERSION=4.3.1; 
 	@harness/image/build.sh '$(KAFKA_VERSION)'
 	@harness/javaclient/build.sh '$(KAFKA_VERSION)'
 
-# At a load that two slow cores carry: it is Kafka's rules that are judged, and not how
-# well a busy machine is known. The accuracy study asks for more.
+# The load is low enough for two slow cores, so this checks Kafka's rules and not the calibration of
+# a busy machine. The accuracy study uses higher loads.
 verify: build ## hold predictions against real Kafka: five scenarios, twice each (about 12 minutes)
 	@mkdir -p out/verify
 	bin/kafkasim verify --suite short --repetitions 2 --set producers.playback.rate=200/s --pooled=80 --json out/verify/verification.json --report out/verify/report.html --plots out/verify --keep out/verify
