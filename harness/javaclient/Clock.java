@@ -4,26 +4,26 @@ import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** The wall clock, in nanoseconds since 1970: containers of a machine share it. */
+/** The wall clock, in nanoseconds since the Unix epoch. All containers on a host share it. */
 final class Clock {
-	private static final long SECOND = 1_000_000_000;
-	/** For how long at most nobody looks whether a sleep is to end early. */
-	private static final long LOOK = SECOND / 20;
+	private static final long NANOS_PER_SECOND = 1_000_000_000;
+	/** The longest interval between two checks of whether a sleep was cancelled. */
+	private static final long CANCEL_CHECK_NANOS = NANOS_PER_SECOND / 20;
 
 	private Clock() {}
 
 	static long now() {
 		Instant now = Instant.now();
-		return now.getEpochSecond() * SECOND + now.getNano();
+		return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
 	}
 
-	/** Sleeps until the clock shows a moment, or it is to end early; then it returns false. */
-	static boolean until(long at, BooleanSupplier early) {
-		for (long left = at - now(); left > 0; left = at - now()) {
-			if (early.getAsBoolean()) {
+	/** Sleeps until the deadline. Returns false if the sleep was cancelled before that. */
+	static boolean sleepUntil(long deadline, BooleanSupplier cancelled) {
+		for (long remaining = deadline - now(); remaining > 0; remaining = deadline - now()) {
+			if (cancelled.getAsBoolean()) {
 				return false;
 			}
-			LockSupport.parkNanos(Math.min(left, LOOK));
+			LockSupport.parkNanos(Math.min(remaining, CANCEL_CHECK_NANOS));
 		}
 		return true;
 	}

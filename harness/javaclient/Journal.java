@@ -9,34 +9,34 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the process did, each entry with one write of its own: a killed process has told everything. */
+/** The event log of this process. Each entry is a separate write call, so no entry is lost if the process is killed. */
 final class Journal {
 	private final FileChannel file;
-	private final ByteBuffer buffer = ByteBuffer.allocateDirect(Entry.SIZE).order(ByteOrder.LITTLE_ENDIAN);
+	private final ByteBuffer buffer = ByteBuffer.allocateDirect(JournalEntry.SIZE).order(ByteOrder.LITTLE_ENDIAN);
 
-	/** Goes on with a journal that has its header. */
+	/** Opens a journal for appending. The file must already contain its header. */
 	Journal(String path) throws IOException {
 		file = FileChannel.open(Path.of(path), StandardOpenOption.APPEND);
 	}
 
-	synchronized void append(Entry e) {
+	synchronized void append(JournalEntry e) {
 		buffer.clear();
-		e.put(buffer);
+		e.writeTo(buffer);
 		buffer.flip();
 		try {
 			file.write(buffer);
 		} catch (IOException failure) {
-			Main.end(failure);
+			Main.abort(failure);
 		}
 	}
 
-	/** Entries as they stand in a journal behind its header. */
-	static List<Entry> read(byte[] entries) {
-		ByteBuffer all = ByteBuffer.wrap(entries).order(ByteOrder.LITTLE_ENDIAN);
-		List<Entry> read = new ArrayList<>(all.remaining() / Entry.SIZE);
-		while (all.hasRemaining()) {
-			read.add(new Entry(all));
+	/** Decodes a sequence of entries without the journal header. */
+	static List<JournalEntry> read(byte[] entries) {
+		ByteBuffer input = ByteBuffer.wrap(entries).order(ByteOrder.LITTLE_ENDIAN);
+		List<JournalEntry> result = new ArrayList<>(input.remaining() / JournalEntry.SIZE);
+		while (input.hasRemaining()) {
+			result.add(new JournalEntry(input));
 		}
-		return read;
+		return result;
 	}
 }

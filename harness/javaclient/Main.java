@@ -9,23 +9,24 @@ import java.io.InputStreamReader;
 import java.time.Duration;
 
 /**
- * A client process of a measured run on Kafka's own client library: what harness/load is on franz-go. It takes the
- * name of a plan's file, says "ready" when it can work, and obeys commands until there are none.
+ * The client process of a measured run that uses the Kafka Java client; harness/load is the franz-go equivalent. Its
+ * argument is the path of a plan file. It prints "ready" when its clients are connected, and executes JSON commands
+ * from stdin until stdin is closed.
  */
 public final class Main {
-	/** The clients of a process. */
-	interface Clients {
-		/** Works until it is told to leave, and leaves in good order. */
+	/** The Kafka clients that one process runs. */
+	interface Workload {
+		/** Runs until stop is called, then shuts down gracefully. */
 		void run() throws Exception;
 
-		void leave();
+		void stop();
 
-		/** Makes the processing of each record that is begun from now on take so many times as long. */
-		default void slow(double factor) {}
+		/** Multiplies the processing time of every record started from now on by factor. */
+		default void setSlowdown(double factor) {}
 	}
 
-	/** What the process had used when its clients could work: its own start is no cost of theirs. */
-	private static volatile long start;
+	/** The CPU time used before the clients were ready. It is subtracted so that JVM startup does not count as the clients' cost. */
+	private static volatile long cpuNanosAtReady;
 
 	private Main() {}
 
@@ -33,49 +34,49 @@ public final class Main {
 		ObjectMapper json = new ObjectMapper();
 		Plan plan = json.readValue(new File(arguments[0]), Plan.class);
 		Journal journal = new Journal(plan.journal());
-		Clients clients = plan.records() == null ? new Member(plan, journal) : new Producer(plan, journal);
+		Workload workload = plan.records() == null ? new ConsumerInstance(plan, journal) : new ProducerWorkload(plan, journal);
 		new Thread(() -> {
 			try {
-				clients.run();
+				workload.run();
 				Runtime.getRuntime().halt(0);
 			} catch (Exception | Error failure) {
-				end(failure);
+				abort(failure);
 			}
 		}).start();
 		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
 		for (String line = commands.readLine(); line != null; line = commands.readLine()) {
 			JsonNode command = json.readTree(line);
 			if (command.has("slow")) {
-				clients.slow(command.get("slow").asDouble());
+				workload.setSlowdown(command.get("slow").asDouble());
 			}
 			if (command.path("leave").asBoolean()) {
-				clients.leave();
+				workload.stop();
 			}
 		}
-		end(new IOException("whoever gave the commands is gone"));
+		abort(new IOException("whoever gave the commands is gone"));
 	}
 
-	/** Says to the journal and to who started the process that the clients can work. */
-	static void ready(Journal journal) {
-		start = processorTime();
-		journal.append(new Entry(Entry.Kind.READY));
+	/** Reports to the journal and to the parent process that the clients are ready. */
+	static void reportReady(Journal journal) {
+		cpuNanosAtReady = cpuNanos();
+		journal.append(new JournalEntry(JournalEntry.Kind.READY));
 		System.out.println("ready");
 	}
 
-	/** What the process has used since then: its processor time, and the requests that its clients have sent. */
-	static Entry used(double requests) {
-		Entry e = new Entry(Entry.Kind.USED);
-		e.offset = processorTime() - start;
-		e.count = (int) requests;
+	/** Returns an entry with the CPU time used since the clients were ready and the number of requests they have sent. */
+	static JournalEntry usageEntry(double requestCount) {
+		JournalEntry e = new JournalEntry(JournalEntry.Kind.USED);
+		e.offset = cpuNanos() - cpuNanosAtReady;
+		e.count = (int) requestCount;
 		return e;
 	}
 
-	private static long processorTime() {
+	private static long cpuNanos() {
 		return ProcessHandle.current().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
 	}
 
-	/** Ends the process at once. */
-	static void end(Throwable failure) {
+	/** Prints the failure and halts the process immediately. */
+	static void abort(Throwable failure) {
 		failure.printStackTrace();
 		Runtime.getRuntime().halt(1);
 	}

@@ -1,36 +1,59 @@
 package kafkasim;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 
 /**
- * What the process is to do, as harness/load writes it (java.go).
+ * The configuration of this process, read from the JSON file that harness/load writes (java.go). Points in time are in
+ * nanoseconds since the Unix epoch.
  *
- * @param journal  a file that has its header
- * @param index    of the producer or group in the scenario
- * @param clients  the settings of each client, by Kafka's names: of a producer's instances, or of one member
- * @param topics   the scenario's, by their index
- * @param records  a producer's, as entries of a journal; null for a member
- * @param since    what of them was due before is another life's; 0: the first life
- * @param reads    topics that a member subscribes to
- * @param begins   when a member joins its group; one that is there from the beginning makes its client then
- * @param commits  who commits: "client", or the application "before" or "after" it processes a poll, or with its "transaction"
- * @param waits    a member that commits before it processes a poll does without one that it cannot commit
- * @param every    how long a producer's transaction lasts, in ns; 0: it has none
- * @param threads  on which a member processes records
- * @param work     how long each record takes, in ns, over and over
- * @param copies   what a member makes of the records that it reads; null: nothing
+ * @param journal          the path of the journal, which already contains its header
+ * @param index            the index of the producer or consumer group in the scenario
+ * @param clientConfigs    the Kafka client properties: one map for each producer instance, or a single map for a consumer
+ * @param topics           the names of the scenario's topics, by index
+ * @param records          a producer's scheduled records, encoded as journal entries; null for a consumer
+ * @param restartTime      when the process was restarted, or 0 on its first start; records due earlier are skipped
+ * @param subscriptions    the topics that a consumer subscribes to
+ * @param joinTime         when a consumer joins its group; on its first start it also creates its client only then
+ * @param commitMode       how offsets are committed: "client" (auto-commit), "before" or "after" the application processes
+ *                         a poll, or "transaction"
+ * @param atMostOnce       whether a consumer that commits before processing discards a poll whose commit fails
+ * @param transactionNanos the duration of a producer's transactions, or 0 if it is not transactional
+ * @param threads          the number of threads on which a consumer processes records
+ * @param processingNanos  the processing times of successive records, repeated cyclically
+ * @param output           how a consumer forwards the records that it reads, or null if it does not
  */
-record Plan(String journal, int index, List<Map<String, Object>> clients, List<String> topics, byte[] records, long since,
-	List<String> reads, long begins, String commits, boolean waits, long every, int threads, long[] work, Copies copies) {
+record Plan(
+	String journal,
+	int index,
+	@JsonProperty("clients") List<Map<String, Object>> clientConfigs,
+	List<String> topics,
+	byte[] records,
+	@JsonProperty("since") long restartTime,
+	@JsonProperty("reads") List<String> subscriptions,
+	@JsonProperty("begins") long joinTime,
+	@JsonProperty("commits") String commitMode,
+	@JsonProperty("waits") boolean atMostOnce,
+	@JsonProperty("every") long transactionNanos,
+	int threads,
+	@JsonProperty("work") long[] processingNanos,
+	@JsonProperty("copies") Output output) {
 	/**
-	 * How a member writes a copy of each record.
+	 * How a consumer produces a copy of each record that it reads.
 	 *
-	 * @param settings its producer's
-	 * @param topic    into which it writes
-	 * @param producer by which the copies are known, and with instance whose they are
-	 * @param first    sequence of the first one
-	 * @param every    how long a transaction lasts, in ns; 0: there is none
+	 * @param settings         the Kafka producer properties
+	 * @param topic            the output topic
+	 * @param producer         the producer index in the IDs of the output records
+	 * @param instance         the instance index in the IDs of the output records
+	 * @param firstSequence    the sequence number of the first output record
+	 * @param transactionNanos the duration of a transaction, or 0 if the producer is not transactional
 	 */
-	record Copies(Map<String, Object> settings, String topic, int producer, int instance, long first, long every) {}
+	record Output(
+		Map<String, Object> settings,
+		String topic,
+		int producer,
+		int instance,
+		@JsonProperty("first") long firstSequence,
+		@JsonProperty("every") long transactionNanos) {}
 }

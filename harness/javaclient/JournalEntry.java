@@ -2,9 +2,9 @@ package kafkasim;
 
 import java.nio.ByteBuffer;
 
-/** One thing that happened, laid out as harness/journal lays it out (entry.go, file.go). */
-final class Entry {
-	/** In harness/journal's order, which begins at 1. */
+/** One event in the journal, in the binary layout of harness/journal (entry.go, file.go), which documents the fields. */
+final class JournalEntry {
+	/** The order must match harness/journal, where the values start at 1. */
 	enum Kind {
 		READY, SENT, ACKED, FAILED, ASSIGNED, REVOKED, LOST, POLLED, PROCESSED, COMMITTED, ENDED, ADMITTED, COMMIT_FAILED, RESET,
 		LEAVING, FETCHED, USED
@@ -26,22 +26,22 @@ final class Entry {
 	long offset;
 	long late;
 
-	Entry(Kind kind) {
+	JournalEntry(Kind kind) {
 		this.kind = kind;
 		at = Clock.now();
 	}
 
-	/** An entry about the record that another one is about. */
-	Entry(Kind kind, Entry of) {
+	/** Creates an entry that refers to the same record as another entry. */
+	JournalEntry(Kind kind, JournalEntry other) {
 		this(kind);
-		producer = of.producer;
-		instance = of.instance;
-		topic = of.topic;
-		sequence = of.sequence;
-		intended = of.intended;
+		producer = other.producer;
+		instance = other.instance;
+		topic = other.topic;
+		sequence = other.sequence;
+		intended = other.intended;
 	}
 
-	Entry(ByteBuffer from) {
+	JournalEntry(ByteBuffer from) {
 		kind = Kind.values()[from.get() - 1];
 		from.get();
 		code = from.getShort();
@@ -59,7 +59,7 @@ final class Entry {
 		late = from.getLong();
 	}
 
-	void put(ByteBuffer to) {
+	void writeTo(ByteBuffer to) {
 		to.put((byte) (kind.ordinal() + 1)).put((byte) 0).putShort((short) code).putShort((short) producer).putShort((short) instance)
 			.putShort((short) topic).putShort((short) 0).putInt(partition).putInt(count).putInt(generation)
 			.putLong(at).putLong(sequence).putLong(intended).putLong(offset).putLong(late);

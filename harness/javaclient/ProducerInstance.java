@@ -1,0 +1,195 @@
+package kafkasim;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * One producer instance: a KafkaProducer and its scheduled records. The load is open-loop: a record is due at its
+ * scheduled time even if the client is blocked.
+ */
+final class ProducerInstance {
+	/** The shortest sleep of the generator thread. Records that become due within it are sent together. */
+	private static final long MIN_SLEEP_NANOS = 100_000;
+	/** A send call that takes longer than this was blocked by a full buffer. */
+	private static final long BLOCKED_SEND_NANOS = 1_000_000;
+	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+	/** Error codes that harness/journal defines for failures that have no Kafka error code. */
+	private static final int TIMED_OUT = -101;
+	private static final int BUFFER_FULL = -102;
+	private static final int CLOSED = -104;
+
+	private final KafkaProducer<byte[], byte[]> client;
+	private final int producer;
+	private final int instanceIndex;
+	private final List<String> topics;
+	private final Journal journal;
+	private final long restartTime;
+	private final BooleanSupplier stopping;
+	private final List<JournalEntry> records = new ArrayList<>();
+	private final long transactionNanos;
+	private boolean transactionsInitialized;
+	/** When to commit the open transaction, or 0 if none is open. */
+	private long commitDeadline;
+	/** When the generator thread became ready for the next record. */
+	private long idleSince;
+	private Thread generator;
+	private int nextIndex;
+
+	ProducerInstance(KafkaProducer<byte[], byte[]> client, int instanceIndex, Plan plan, Journal journal, BooleanSupplier stopping) {
+		this.client = client;
+		this.producer = plan.index();
+		this.instanceIndex = instanceIndex;
+		this.topics = plan.topics();
+		this.journal = journal;
+		this.restartTime = plan.restartTime();
+		this.transactionNanos = plan.transactionNanos();
+		this.stopping = stopping;
+	}
+
+	void addRecord(JournalEntry record) {
+		records.add(record);
+	}
+
+	/** Blocks until the client has its topic's metadata. */
+	void connect() {
+		initTransactionsOnce();
+		while (!records.isEmpty()) {
+			try {
+				client.partitionsFor(topics.get(records.get(0).topic));
+				return;
+			} catch (TimeoutException timeout) {
+				// Retry until a broker responds.
+			}
+		}
+	}
+
+	/** Registers with the transaction coordinator, which aborts any transaction that a previous incarnation left open. */
+	private synchronized void initTransactionsOnce() {
+		while (transactionNanos > 0 && !transactionsInitialized) {
+			try {
+				client.initTransactions();
+				transactionsInitialized = true;
+			} catch (TimeoutException timeout) {
+				// Retry until the coordinator responds.
+			}
+		}
+	}
+
+	void generate() {
+		generator = Thread.currentThread();
+		while (nextIndex < records.size() && records.get(nextIndex).intended < restartTime) {
+			nextIndex++;
+		}
+		initTransactionsOnce();
+		idleSince = Clock.now();
+		for (; nextIndex < records.size(); nextIndex++) {
+			JournalEntry scheduled = records.get(nextIndex);
+			var record = new ProducerRecord<>(topics.get(scheduled.topic), scheduled.offset < 0 ? null : Long.toString(scheduled.offset).getBytes(), buildValue(scheduled));
+			if (commitDeadline > 0 && commitDeadline <= Math.max(scheduled.intended, Clock.now())) {
+				endTransaction();
+			}
+			long now = Clock.now();
+			if (scheduled.intended > now && !Clock.sleepUntil(Math.max(scheduled.intended, now + MIN_SLEEP_NANOS), stopping) || stopping.getAsBoolean()) {
+				break;
+			}
+			if (transactionNanos > 0 && commitDeadline == 0) {
+				client.beginTransaction();
+				commitDeadline = Clock.now() + transactionNanos;
+			}
+			send(scheduled, record);
+		}
+		if (commitDeadline > 0) {
+			endTransaction();
+		}
+	}
+
+	/** Commits the open transaction at its deadline, or immediately on shutdown. Records that become due meanwhile wait. */
+	private void endTransaction() {
+		Clock.sleepUntil(commitDeadline, stopping);
+		try {
+			RecordForwarder.commitWithRetry(client);
+		} catch (KafkaException failure) {
+			System.err.println("a transaction did not end: " + failure);
+			client.abortTransaction();
+		}
+		commitDeadline = 0;
+		idleSince = Clock.now();
+	}
+
+	/** Sends a record, and returns when the client has buffered or rejected it. */
+	private void send(JournalEntry scheduled, ProducerRecord<byte[], byte[]> record) {
+		JournalEntry sent = new JournalEntry(JournalEntry.Kind.SENT, scheduled);
+		sent.late = sent.at - Math.max(scheduled.intended, idleSince);
+		journal.append(sent);
+		try {
+			client.send(record, (metadata, failure) -> recordOutcome(scheduled, metadata, failure));
+		} catch (KafkaException failure) {
+			recordOutcome(scheduled, null, failure);
+		}
+		JournalEntry admitted = new JournalEntry(JournalEntry.Kind.ADMITTED, scheduled);
+		if (admitted.at - sent.at > BLOCKED_SEND_NANOS) {
+			journal.append(admitted);
+		}
+		idleSince = admitted.at;
+	}
+
+	private void recordOutcome(JournalEntry scheduled, RecordMetadata metadata, Exception failure) {
+		JournalEntry e = new JournalEntry(failure == null ? JournalEntry.Kind.ACKED : JournalEntry.Kind.FAILED, scheduled);
+		e.partition = metadata == null ? -1 : metadata.partition();
+		if (failure == null) {
+			e.offset = metadata.offset();
+		} else {
+			e.code = errorCode(failure);
+		}
+		journal.append(e);
+	}
+
+	private int errorCode(Exception failure) {
+		if (failure instanceof TimeoutException) { // on the sending thread, the timeout is max.block.ms
+			return Thread.currentThread() == generator ? BUFFER_FULL : TIMED_OUT;
+		}
+		return stopping.getAsBoolean() ? CLOSED : Errors.forException(failure).code();
+	}
+
+	/**
+	 * Builds a record value in the format of harness/load (value.go): the record ID, the scheduled time, and random bytes.
+	 * In a scheduled record, count is the size of the value and generation is the position where the random bytes end.
+	 */
+	private static byte[] buildValue(JournalEntry scheduled) {
+		ByteBuffer value = ByteBuffer.allocate(scheduled.count);
+		value.putInt(0x6b73696d).putShort((short) scheduled.producer).putShort((short) scheduled.instance).putLong(scheduled.sequence).putLong(scheduled.intended);
+		byte[] randomBytes = new byte[Math.max(0, scheduled.generation - value.position())];
+		new SplittableRandom(scheduled.sequence * 31 + scheduled.instance).nextBytes(randomBytes);
+		return value.put(randomBytes).array();
+	}
+
+	double requestCount() {
+		return client.metrics().values().stream().filter(m -> m.metricName().name().equals("request-total") && m.metricName().group().equals("producer-metrics"))
+			.mapToDouble(m -> (double) m.metricValue()).sum();
+	}
+
+	/** Closes the client, waiting at most CLOSE_TIMEOUT for buffered records. */
+	void close() {
+		client.close(CLOSE_TIMEOUT);
+	}
+
+	/** Writes the ENDED entry, which counts the records that were due but never passed to the client. */
+	void recordEnd() {
+		JournalEntry e = new JournalEntry(JournalEntry.Kind.ENDED);
+		e.producer = producer;
+		e.instance = instanceIndex;
+		e.sequence = nextIndex;
+		e.count = (int) records.stream().skip(nextIndex).filter(r -> r.intended <= e.at).count();
+		journal.append(e);
+	}
+}

@@ -1,0 +1,79 @@
+package kafkasim;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.PriorityQueue;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+
+/** Simulates record processing: each record goes to the first free thread and occupies it for its processing time. */
+final class RecordProcessor {
+	/** Tasks that end within this time from now are journaled together, without sleeping. */
+	private static final long MIN_SLEEP_NANOS = 250_000;
+	/** A poll that takes at most this long found records already waiting. */
+	private static final long IMMEDIATE_POLL_NANOS = 1_000_000;
+	/** The most oversleep that is carried over and deducted from the processing of the next poll. */
+	private static final long MAX_OVERSLEEP_NANOS = 2_000_000;
+
+	private record Task(ConsumerRecord<byte[], byte[]> record, long end) {}
+
+	private final Plan plan;
+	private final Journal journal;
+	private int nextIndex;
+	private long oversleepNanos;
+	private volatile double slowdown = 1;
+
+	RecordProcessor(Plan plan, Journal journal) {
+		this.plan = plan;
+		this.journal = journal;
+	}
+
+	void setSlowdown(double factor) {
+		slowdown = factor;
+	}
+
+	/** Processes the records of one poll, which returned at pollEnd after blocking for pollNanos. */
+	void process(ConsumerRecords<byte[], byte[]> records, long pollEnd, long pollNanos) {
+		if (pollNanos > IMMEDIATE_POLL_NANOS) {
+			oversleepNanos = 0; // the consumer was idle, so there is no delay to make up for
+		}
+		Iterator<ConsumerRecord<byte[], byte[]>> remaining = records.iterator();
+		PriorityQueue<Task> running = new PriorityQueue<>(Comparator.comparingLong(Task::end));
+		while (running.size() < plan.threads() && remaining.hasNext()) {
+			running.add(startTask(remaining.next(), pollEnd - oversleepNanos));
+		}
+		long lastEnd = pollEnd;
+		while (!running.isEmpty()) {
+			Task task = running.poll();
+			lastEnd = task.end();
+			if (remaining.hasNext()) {
+				running.add(startTask(remaining.next(), lastEnd));
+			}
+			if (running.isEmpty() || lastEnd - Clock.now() > MIN_SLEEP_NANOS) {
+				Clock.sleepUntil(lastEnd, () -> false);
+			}
+			finishTask(task);
+		}
+		oversleepNanos = Math.min(MAX_OVERSLEEP_NANOS, Math.max(0, Clock.now() - lastEnd));
+	}
+
+	private Task startTask(ConsumerRecord<byte[], byte[]> record, long start) {
+		long nanos = plan.processingNanos()[nextIndex++ % plan.processingNanos().length];
+		return new Task(record, start + (long) (nanos * slowdown));
+	}
+
+	private void finishTask(Task task) {
+		JournalEntry e = new JournalEntry(JournalEntry.Kind.PROCESSED);
+		e.at = Math.max(e.at, task.end());
+		ByteBuffer value = ByteBuffer.wrap(task.record().value()).position(4);
+		e.producer = value.getShort();
+		e.instance = value.getShort();
+		e.sequence = value.getLong();
+		e.intended = value.getLong();
+		e.topic = plan.topics().indexOf(task.record().topic());
+		e.partition = task.record().partition();
+		e.offset = task.record().offset();
+		journal.append(e);
+	}
+}
