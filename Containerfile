@@ -1,5 +1,8 @@
-# kafkasim in a container: podman build -t kafkasim . && podman run --rm -v "$PWD:/work" kafkasim run mine.yaml
-# (docker build -f Containerfile likewise). The folder with the scenarios is mounted at /work.
+# Builds a container image of kafkasim (docker build -f Containerfile also works):
+#
+#   podman build -t kafkasim . && podman run --rm -v "$PWD:/work" kafkasim run mine.yaml
+#
+# Mount the directory that contains the scenarios at /work.
 FROM golang:1.26 AS build
 WORKDIR /source
 COPY . .

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Builds kafkasim/kafka:VERSION, an image to run real Kafka from, where no
-# registry has one: a small Debian, a Java runtime with only the modules that
-# Kafka needs, and Kafka with its libraries as published to Maven.
+# Builds kafkasim/kafka:VERSION, an image for running real Kafka when no registry provides one. It
+# contains a minimal Debian, a Java runtime with only the modules that Kafka needs, and Kafka and
+# its dependencies from Maven.
 #
 #   harness/image/build.sh [VERSION]        (default 4.3.1)
 #
-# Needs root, Debian, and a container engine; what else it needs it installs.
-# Does nothing where the image is there and was built from the same recipe.
+# Requires root, Debian and a container engine, and installs any other tools it needs. Does nothing
+# if the image exists and was built by the same version of this script.
 set -euo pipefail
 
 kafka=${1:-4.3.1}
-log4j=2.25.4 # what Kafka 4.3.1 is released with; 4.0 names none
+log4j=2.25.4 # the version that Kafka 4.3.1 ships with; 4.0 declares none
 image=kafkasim/kafka:$kafka
 
 fail() {
@@ -23,8 +23,8 @@ fail() {
 command -v docker >/dev/null || fail "there is no docker command; install Debian's docker.io, say"
 docker version >/dev/null 2>&1 || fail "no container engine answers; start one (systemctl start docker, say)"
 
-# The base is this machine's own release, so that the Java runtime that is cut
-# out of this machine's JDK finds the C library that it was linked with.
+# Use the host's Debian release as the base, so that the Java runtime that jlink extracts from the
+# host's JDK finds the C library it was linked against.
 suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
 case $suite in
 bookworm) java=17 ;;
@@ -53,8 +53,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 root=$work/root
 
-# Maven may take its time; the base needs the same network, not the same cores.
-libraries() {
+# Maven can be slow, so it runs in parallel with debootstrap. They share the network but do not
+# compete for CPU.
+download_libraries() {
 	cat >"$work/pom.xml" <<-POM
 		<project>
 		  <modelVersion>4.0.0</modelVersion>
@@ -70,14 +71,14 @@ libraries() {
 	JAVA_HOME=$jdk mvn -q -B -f "$work/pom.xml" dependency:copy-dependencies \
 		-DincludeScope=runtime -DoutputDirectory="$work/libs" >"$work/maven.log" 2>&1
 }
-libraries &
-maven=$!
+download_libraries &
+maven_pid=$!
 
 debootstrap --variant=minbase --include=iproute2,iptables "$suite" "$root" >"$work/debootstrap.log" 2>&1 || {
 	tail -n 20 "$work/debootstrap.log" >&2
 	fail "debootstrap failed; its last lines are above"
 }
-wait "$maven" || {
+wait "$maven_pid" || {
 	tail -n 20 "$work/maven.log" >&2
 	fail "maven could not get org.apache.kafka:kafka_2.13:$kafka; its last lines are above"
 }
@@ -88,15 +89,14 @@ wait "$maven" || {
 mkdir -p "$root/opt/kafka"
 cp -r "$work/libs" "$root/opt/kafka/libs"
 
-# Nothing is ever installed in the image: what only serves that stays out, and
-# so do the words for people.
+# No package is ever installed in the image, so remove the package tools and the documentation.
 rm -rf "$root"/usr/share/{doc,man,info,locale,lintian,bash-completion,bug} \
 	"$root"/var/cache/* "$root"/var/lib/apt/* "$root"/var/lib/dpkg/info "$root"/var/log/* "$root"/tmp/* \
 	"$root"/usr/bin/perl* "$root"/usr/lib/*/perl-base "$root"/usr/share/perl* \
 	"$root"/usr/bin/apt* "$root"/usr/lib/apt "$root"/usr/lib/*/libapt-*
 
-# Java keeps the classes of a first run in an archive, which halves the work of
-# every later start: on a small machine that is what a start takes.
+# Run Kafka once to create a class data sharing (CDS) archive. It halves the CPU time of every later
+# start, which dominates startup time on a small host.
 cat >"$root/opt/kafka/first-run.sh" <<'FIRST'
 set -eu
 jars=$(printf '%s:' /opt/kafka/libs/*.jar)
@@ -113,7 +113,7 @@ listener.security.protocol.map=CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT
 log.dirs=/tmp/first
 PROPERTIES
 java -cp "$jars" kafka.tools.StorageTool format --cluster-id kafkasimkafkasimkafkag --config first.properties >format.log 2>&1
-# Kafka says at the level info that it has started.
+# Kafka logs its startup message at INFO level.
 java -XX:ArchiveClassesAtExit=/opt/kafka/classes.jsa -Dlog4j2.level=info -cp "$jars" kafka.Kafka first.properties >kafka.log 2>&1 &
 for _ in $(seq 120); do
 	sleep 0.5
@@ -125,15 +125,15 @@ wait $! || true
 rm -rf /tmp/* /opt/kafka/first-run.sh
 FIRST
 
-old=$(docker image inspect -f '{{.Id}}' "$image" 2>/dev/null || true)
-raw=$(tar -C "$root" -c . | docker import \
+old_image=$(docker image inspect -f '{{.Id}}' "$image" 2>/dev/null || true)
+base_image=$(tar -C "$root" -c . | docker import \
 	--change 'ENV PATH=/opt/java/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
 	--change 'WORKDIR /opt/kafka' \
 	--change "LABEL kafkasim.recipe=$recipe kafkasim.kafka=$kafka" \
 	--message "Kafka $kafka, Java $java, Debian $suite" -)
-first=$(docker create --network none "$raw" sh /opt/kafka/first-run.sh)
-trap 'docker rm -f "$first" >/dev/null 2>&1; rm -rf "$work"' EXIT
-docker start -a "$first" || fail "Kafka $kafka does not start in the new image; its last lines are above"
-docker commit --change 'CMD []' "$first" "$image" >/dev/null
-[[ -z $old ]] || docker rmi "$old" >/dev/null 2>&1 || true # nobody may use it still
+container=$(docker create --network none "$base_image" sh /opt/kafka/first-run.sh)
+trap 'docker rm -f "$container" >/dev/null 2>&1; rm -rf "$work"' EXIT
+docker start -a "$container" || fail "Kafka $kafka does not start in the new image; its last lines are above"
+docker commit --change 'CMD []' "$container" "$image" >/dev/null
+[[ -z $old_image ]] || docker rmi "$old_image" >/dev/null 2>&1 || true # fails if the old image is still in use
 echo "kafka-image: built $image ($(docker image inspect -f '{{.Size}}' "$image" | awk '{printf "%.0f MB", $1 / 1e6}'))" >&2

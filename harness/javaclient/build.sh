@@ -1,27 +1,27 @@
 #!/usr/bin/env bash
-# Adds the program of Java clients, which is in this folder, to kafkasim/kafka:VERSION,
-# compiled against the libraries that are there.
+# Compiles the Java client program in this directory against the jars in kafkasim/kafka:VERSION, and
+# adds it to that image.
 #
 #   harness/javaclient/build.sh [VERSION]        (default 4.3.1)
 #
-# Needs a container engine, and a JDK, which it installs on Debian as root. Does nothing
-# where the image has this program already.
+# Requires a container engine and a JDK; on Debian, as root, it installs the JDK. Does nothing if
+# the image already contains this version of the program.
 set -euo pipefail
 cd "$(dirname "$0")"
 
 image=kafkasim/kafka:${1:-4.3.1}
-program=$(cat ./*.java build.sh | sha256sum | cut -c 1-16)
-if [[ $(docker image inspect -f '{{index .Config.Labels "kafkasim.clients"}}' "$image") == "$program" ]]; then
+checksum=$(cat ./*.java build.sh | sha256sum | cut -c 1-16)
+if [[ $(docker image inspect -f '{{index .Config.Labels "kafkasim.clients"}}' "$image") == "$checksum" ]]; then
 	exit 0
 fi
 command -v javac >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends default-jdk-headless >&2
 
 work=$(mktemp -d)
-made=$(docker create --network none "$image" true)
-trap 'docker rm -f "$made" >/dev/null; rm -rf "$work"' EXIT
-docker cp "$made:/opt/kafka/libs" "$work/libs"
+container=$(docker create --network none "$image" true)
+trap 'docker rm -f "$container" >/dev/null; rm -rf "$work"' EXIT
+docker cp "$container:/opt/kafka/libs" "$work/libs"
 javac --release 17 -d "$work/classes" -cp "$(printf %s: "$work"/libs/*.jar)" ./*.java
 jar --create --file "$work/clients.jar" -C "$work/classes" .
-docker cp "$work/clients.jar" "$made:/opt/kafka/clients.jar"
-docker commit --change 'CMD []' --change "LABEL kafkasim.clients=$program" "$made" "$image" >/dev/null
+docker cp "$work/clients.jar" "$container:/opt/kafka/clients.jar"
+docker commit --change 'CMD []' --change "LABEL kafkasim.clients=$checksum" "$container" "$image" >/dev/null
 echo "kafka-image: $image has Java clients" >&2
