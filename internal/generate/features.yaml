@@ -69,7 +69,7 @@ variables:
     rare: [40000 h]
 
 features:
-  # The run.
+  # Run settings.
   warmup and drain: {description: Generated., warmup: 5 s, drain: 3 min, seed: 7}
   no drain: {drain: 0 s}
   objectives:
@@ -189,7 +189,7 @@ features:
   overloaded service: {services: {slow: {instances: 1, threads: 1, time: 50 ms}}, requests: {crowd: {to: slow, rate: 50/s}}}
   requests from a file: {services: *store, requests: {replay: {to: store, rate: *traffic}}}
 
-  # Faults beyond one of each kind.
+  # Additional faults, beyond the one generated for each kind.
   broker never returns: {faults: {gone: {kind: broker_crash, target: $broker}}}
   consumer never returns: {faults: {gone member: {kind: consumer_crash, target: $member}}}
   controller machine lost: {faults: {controller machine: {kind: machine_loss, target: active controller, duration: $outage}}}
